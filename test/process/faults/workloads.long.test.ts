@@ -1,12 +1,15 @@
 /** Longer runs on real processes. `npm run faults` runs any size. */
 
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { runWorkload } from "./driver/run-workload.ts";
 import { damageWorkload } from "./workloads/damage.ts";
 import { httpWorkload } from "./workloads/http.ts";
 import { linearizableWorkload } from "./workloads/linearizable.ts";
 
 const seed = 1;
+
+// Most faults restart a Node host and two workerd processes, which takes many seconds on a busy machine.
+vi.setConfig({ testTimeout: 30 * 60_000 });
 
 test("topics stay linearizable through 70 faults", async () => {
   const report = await runWorkload(linearizableWorkload(), { seed, faults: 70, minWrites: 500 });

@@ -1,3 +1,5 @@
+/** The clients and checks of the linearizable workload, while bits flip in the live data of one controller at a time. */
+
 import { KEPT_PREFIX } from "../checks/topic-violations.ts";
 import { HttpClient } from "../clients/http-client.ts";
 import { Records } from "../clients/records.ts";
