@@ -23,6 +23,8 @@ test("evicted connections are freed", async () => {
     for (let i = 0; i < CONNECTIONS; i++) {
       const client = tcpClient(quorate.controller(1).kafkaPort, "127.0.0.2");
       await once(client, "connect");
+      // The front waits a second for the first bytes of a client before it closes the connection.
+      client.write(new Uint8Array(1));
       if (closings.push(closed(client)) > 40) await closings.shift();
     }
     // One collection frees the streams, and only a later one their errors.
@@ -31,4 +33,4 @@ test("evicted connections are freed", async () => {
   }
   const before = await heapBytesAfterFlood();
   expect(((await heapBytesAfterFlood()) - before) / CONNECTIONS).toBeLessThan(LEAKED_BYTES / 2);
-}, 300_000);
+});
