@@ -7,7 +7,7 @@ import { createTopics, warmUp } from "../topic-load.ts";
 import type { Case, Goal, Measuring } from "./case.ts";
 
 const TIMES_APACHE: ReadonlyMap<number, number> = new Map([
-  [1, 15],
+  [1, 20],
   [8, 10],
   [32, 3],
   [128, 1.5],

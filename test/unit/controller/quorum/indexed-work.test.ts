@@ -52,7 +52,8 @@ test("a search for topics can pause among deleted ones", () => {
   cluster.call("deleteTopics", { topics, timeoutMs: 60_000 });
   cluster.finish();
   const found = [...cluster.view().searchTopics("")].map((topic) => topic?.name ?? null);
-  expect(found).toEqual([null, null, null, null, null, "topic-02999"]);
+  // The last of the three batches of deletions is still buffered, so the table has 5,000 versions.
+  expect(found).toEqual([null, null, null, null, "topic-02999"]);
 });
 
 test("a change of the default min.insync.replicas clears the ELRs of many topics in several batches", () => {
