@@ -38,7 +38,9 @@ export class DenialLog extends EventLines<Denial> {
   takeWithinRate(nowMs: number): readonly LogFields[] {
     const taken = this.take();
     if (taken.length === 0) return taken;
-    return taken.map((line) => this.#throttle.admit(String(line.principal), line, nowMs)).filter((line) => line !== null);
+    return taken
+      .map((line) => this.#throttle.admit(String(line.principal), line, nowMs))
+      .filter((line) => line !== null);
   }
 }
 
