@@ -108,7 +108,7 @@ test("every command of the operations guide works, and the messages in the backu
   await runThrough("Restore");
   await broker.start();
   await broker.waitRunning();
-  expect(await session.listTopics()).toEqual(["orders"]);
+  await expect.poll(() => session.listTopics()).toEqual(["orders"]);
   await runThrough("Replace the storage of one controller");
   await expect.poll(() => shell.run("quorate status"), SOON).toMatch(/^2 +\w+ +\d+ +0 /m);
   expect(await session.consume("orders", { group: "g", count: 10 })).toMatchObject({

@@ -150,8 +150,7 @@ test("loads continue through a broker's crash, its restart and a controlled shut
   const { failed } = await topics.stop();
   const names = topics.events.filter((event) => event.acknowledged).map((event) => event.topic);
   expect(failed.length).toBeLessThan(names.length);
-  const listed = new Set(await session.listTopics());
-  expect(names.filter((name) => !listed.has(name))).toEqual([]);
+  await expect.poll(() => session.listTopics()).toEqual(expect.arrayContaining(names));
   const count = 1_000 + 10 + countOf(acknowledged);
   const consumed = await session.consume("orders", {
     group: "late",

@@ -17,7 +17,7 @@ export interface Explained {
 
 const UNKNOWN_SERVER_ERROR = -1;
 /** Requests that end the incarnation of a broker or of its directories. */
-const SHUTDOWNS: ReadonlySet<string> = new Set([
+export const SHUTDOWNS: ReadonlySet<string> = new Set([
   "brokerHeartbeat",
   "brokerRegistration",
   "unregisterBroker",

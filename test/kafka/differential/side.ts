@@ -1,7 +1,9 @@
 /** One of the two clusters: sends steps with its own values and returns outcomes with shared names. */
 
+import { ErrorCode } from "../../../src/base/error-code.ts";
 import { APIS, type ApiName } from "../../../src/protocol/apis.ts";
 import { Connection, principalBytes, type Reply, requestFrame } from "./connection.ts";
+import { SHUTDOWNS } from "./explained.ts";
 import { type LoggedRecord, LogTail, NotLeader } from "./log-tail.ts";
 import {
   bindRecord,
@@ -18,6 +20,8 @@ import {
   type RequestStep,
 } from "./step.ts";
 import { END_OFFSET, Symbols } from "./symbols.ts";
+
+const RESIGNATION_TIMEOUT_MS = 3_000;
 
 export interface VersionRange {
   readonly min: number;
@@ -119,9 +123,21 @@ export class Side {
     return await this.#outcome({ fault }, inner.api, reply, nowMs);
   }
 
+  /** Apache responds to a request that has thrown before it resigns, so the log is read until the resignation shows. */
+  async #recordsAfter(api: ApiName, reply: Reply, nowMs: number): Promise<NormalRecord[]> {
+    const hasThrown =
+      SHUTDOWNS.has(api) &&
+      reply.kind === "body" &&
+      reply.body.errorCode === ErrorCode.UNKNOWN_SERVER_ERROR;
+    const deadlineMs = Date.now() + RESIGNATION_TIMEOUT_MS;
+    const records = await this.readRecords(nowMs);
+    while (hasThrown && Date.now() < deadlineMs) records.push(...(await this.readRecords(nowMs)));
+    return records;
+  }
+
   async #outcome(request: unknown, api: ApiName, reply: Reply, nowMs: number): Promise<Outcome> {
     const ms = Date.now() - nowMs;
-    const records = await this.readRecords(nowMs).catch((error: unknown) => {
+    const records = await this.#recordsAfter(api, reply, nowMs).catch((error: unknown) => {
       if (error instanceof NotLeader || isRefused(error)) return null;
       throw error;
     });

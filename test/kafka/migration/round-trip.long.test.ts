@@ -111,7 +111,7 @@ test("the brokers move back to Apache 4.3.1 controllers with all topics, configs
     await runQuorate("migrate", "export", data, "--output", exported, "--execute");
     await cluster.startApache(exported, ["4.3.1", "4.3.1", "4.3.1"]);
   });
-  expect(await session.listTopics()).toEqual(["at-apache", "at-quorate", "orders"]);
+  await expect.poll(() => session.listTopics()).toEqual(["at-apache", "at-quorate", "orders"]);
   expect(await tool("ConfigCommand", "--describe --topic orders")).toContain(
     "retention.ms=86400000",
   );

@@ -52,7 +52,7 @@ test("a broker with controller.quorum.voters follows the imported quorum, also a
     await broker.start();
     await broker.waitRunning();
   }
-  expect(await session.listTopics()).toEqual(["after", "before"]);
+  await expect.poll(() => session.listTopics()).toEqual(["after", "before"]);
   expect((await session.consume("before", { group: "g", count: 10 })).received).toEqual({
     m: [[0, 9]],
   });

@@ -249,7 +249,9 @@ test("running brokers move to the deployment through a bridge, without a failed 
   const observers = async () =>
     (await client.quorum.get()).value.observers.filter(({ lag }) => lag === 0).length;
   await expect.poll(observers, SOON).toBe(2);
-  expect(await session.listTopics()).toEqual(["after", "before", "missed", "old", "orders"]);
+  await expect
+    .poll(() => session.listTopics())
+    .toEqual(["after", "before", "missed", "old", "orders"]);
   expect(
     deployment.lines.filter(({ event }) => /^broker-(ahead|fenced)$/.test(event ?? "")),
   ).toEqual([]);

@@ -332,7 +332,8 @@ test(
         .toMatch(/^0\s.*Leader\s+1\s.*Observer/m);
       await session.createTopic("after", { partitions: 1, replicationFactor: 1 });
     });
-    expect([await session.listTopics(), broker.pid]).toEqual([["after", "orders"], pid]);
+    await expect.poll(() => session.listTopics()).toEqual(["after", "orders"]);
+    expect(broker.pid).toBe(pid);
   },
   TEST_TIMEOUT_MS,
 );

@@ -81,7 +81,7 @@ function describeQuorum(properties: Record<string, string>) {
 
 test("a broker creates a topic with the rights of its mapped principal", async () => {
   await session.createTopic("first", TOPIC);
-  expect(await session.listTopics()).toEqual(["first"]);
+  await expect.poll(() => session.listTopics()).toEqual(["first"]);
   expect(events("authorization-denied")).toEqual([]);
 });
 

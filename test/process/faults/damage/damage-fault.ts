@@ -71,8 +71,9 @@ export class DamageFault {
     }
     const [fault] = this.#detections.reported;
     if (fault !== undefined) findings.count(`flips reported as ${fault}`);
-    const outcome = fault === undefined ? await this.#inspect() : "detected and healed";
-    this.#count(target, span.kind, outcome);
+    const isIntact = fault === "storage-lost" || (await this.#inspect());
+    const harmless = isIntact ? "harmless" : "harmless so far, found by an integrity check";
+    this.#count(target, span.kind, fault === undefined ? harmless : "detected and healed");
     this.#detections.end();
     findings.measure("time from a flip to the verified repair", performance.now() - startMs);
     return true;
@@ -153,17 +154,17 @@ export class DamageFault {
   }
 
   /**
-   * Classifies a flip that has had no effect. One in the free space of a page can fail a much later write, which would meet the
-   * next flip, so such a file is replaced.
+   * Returns whether the file passes SQLite's integrity check, and replaces it otherwise. Damage to the structure of a page can
+   * outlast a repair of its rows and fail a much later write, which would coincide with the next flip.
    */
-  async #inspect(): Promise<string> {
+  async #inspect(): Promise<boolean> {
     const { signals } = this.#run;
     await signals.kill(this.#victim);
     const isIntact = hasIntactStructure(this.#database);
     if (!isIntact) quarantine(this.#database, this.#victim.id, "it fails the integrity check");
     await signals.restart(this.#victim);
     await retry(() => requireHealthy(this.#run.quorate));
-    return isIntact ? "harmless" : "harmless so far, found by an integrity check";
+    return isIntact;
   }
 
   #count(target: string, kind: string, outcome: string): void {
