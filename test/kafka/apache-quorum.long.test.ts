@@ -66,8 +66,9 @@ test("kafka-topics creates a topic that both brokers replicate, and its failures
     [0, [11, 12]],
     [1, [11, 12]],
   ]);
-  const { topicId } = await session.describeTopic("orders");
-  expect(topic?.topicId).toBe(topicId);
+  await expect
+    .poll(() => session.describeTopic("orders"))
+    .toMatchObject({ topicId: topic?.topicId });
   expect(absent.exitCode).toBe(1);
   expect(absent.stdout + absent.stderr).toContain("does not exist");
 });
