@@ -17,7 +17,7 @@ import { ParkedFetches } from "./progress/parked-fetches.ts";
 import { type Leader, QuorumState } from "./quorum-state.ts";
 import { RaftOutbox } from "./raft-outbox.ts";
 import { ReadBarrierIds } from "./read-barrier-ids.ts";
-import { type LeaderChange, type RoleCause, RoleHistory } from "./role-history.ts";
+import { type RoleCause, RoleHistory } from "./role-history.ts";
 import type { ElectionStore } from "./storage/election-store.ts";
 import type { RaftLog } from "./storage/raft-log.ts";
 import type { SnapshotId } from "./storage/snapshot-store.ts";
@@ -267,28 +267,12 @@ export class Core {
     if (this.download?.leaderEpoch !== epoch) this.abortDownload();
     const leaderId = role === "resigned" ? -1 : quorumState.leaderId;
     const sinceContactMs = leaderContactMs === null ? null : nowMs - leaderContactMs;
-    const previous = this.history.lastLeaderChange;
     this.history.record({ role, epoch, leaderId, cause, sinceContactMs }, nowMs);
-    const current = this.history.lastLeaderChange;
-    if (previous !== null && current !== null && current !== previous) {
-      this.#onLeaderReplaced(previous, current);
-    }
     if (role === "leader") this.leaderContactMs = null;
     if (cause === "commit-stalled") this.stalledOffset = Math.max(this.highWatermark, 0);
-    if (cause === "no-majority" || cause === "commit-stalled") {
-      this.timeouts.onResignedWithoutMajority(nowMs);
-    }
-  }
-
-  #onLeaderReplaced(previous: LeaderChange, { cause, sinceContactMs }: LeaderChange): void {
-    const { nowMs, highWatermark, log } = this;
-    const wasSilent = SILENCE.includes(cause);
-    // A leader that learns of its replacement was alive, but too slow for the others.
-    const wasSlow = previous.leaderId === this.self.id && cause === "higher-epoch";
-    if (!wasSilent && !wasSlow) return;
-    const tenureMs = nowMs - (sinceContactMs ?? 0) - previous.timestampMs;
-    const hasCommitted = highWatermark > controlEndOffset(log, previous.epoch);
-    this.timeouts.onSilentLeaderReplaced({ tenureMs, hasCommitted }, nowMs);
+    if (cause === "no-majority" || cause === "commit-stalled") this.timeouts.onExpiry(nowMs);
+    if (SILENCE.includes(cause) && leaderContactMs !== null)
+      this.timeouts.onExpiry(leaderContactMs);
   }
 
   abortDownload(): void {
@@ -305,16 +289,6 @@ export class Core {
 
 /** Causes for which a follower gives up a leader that may be alive. */
 const SILENCE: readonly RoleCause[] = ["leader-silent", "fetch-timeout"];
-
-/** End of the control batch at the start of an epoch, or an offset before the log if it is cleaned; else Infinity. */
-function controlEndOffset(log: RaftLog, epoch: number): number {
-  if (epoch === log.startEpoch) return log.startOffset - 1;
-  for (const { leaderEpoch, lastOffset } of log.controlBatches(log.endOffset)) {
-    if (leaderEpoch === epoch) return lastOffset + 1;
-    if (leaderEpoch < epoch) break;
-  }
-  return Number.POSITIVE_INFINITY;
-}
 
 /** The high watermark that a leader sends to replicas; -1 until a record of its epoch is committed. */
 export function exposedHighWatermark(core: Core, role: Leader): number {

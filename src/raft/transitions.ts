@@ -37,7 +37,7 @@ export function becomeFollower(
 ): void {
   const { nowMs, leaderContactMs } = core;
   if (cause === "leader-alive" && leaderContactMs !== null) {
-    core.timeouts.onLeaderAlive(nowMs - leaderContactMs, nowMs);
+    core.timeouts.onDelay(nowMs - leaderContactMs);
   }
   const { rejection } = core.eligibility;
   const retryMs = rejection?.leaderEpoch === epoch ? Math.max(rejection.retryMs, nowMs) : nowMs;

@@ -1,46 +1,27 @@
 /**
  * The timeouts that adapt to the leader: how long its silence is tolerated before the voters elect another one.
  *
- * Two observations change them:
- * - Response times. The usual intervals and delays of the leader's messages determine how soon a follower notices that a
- *   message is missing, like the retransmission timeout of TCP (RFC 6298). A busy machine delays messages, which makes the
- *   followers slower to suspect the leader. The round trip of the network is estimated separately, because it has no long tail.
- * - Fruitless leaders. A leader that was replaced because it was silent, and had achieved nothing by then, was probably busy
- *   or had a slow disk. The next one would be, too, so each such replacement doubles the timeouts. They return by one step
- *   after a time in which no leader has needed that step. This time is fixed: if it grew with the timeouts, occasional
- *   faults of the network would add steps faster than they expire. The highest steps also end with the first leader that is
- *   lost after it has worked.
+ * Measured response times let a follower suspect its leader before the configured fetch timeout, never after it. They are
+ * estimated like the retransmission timeout of TCP (RFC 6298). The round trip of the network is estimated separately, because
+ * it has no long tail.
+ *
+ * One rule lengthens the timeouts, like the backoff of TCP: each expiry adds a step, and a series of timely fetches removes all
+ * steps. The first step only suspends the early suspicion, which leaves Kafka's behaviour. Each further one doubles the
+ * timeouts. So they exceed Kafka's only while the configured ones keep expiring, for example on disks that need 3 s for a write.
  */
 
 import type { RaftTiming } from "./timing.ts";
 
 /** The upper limit of the doubled timeouts. */
 const MAX_TIMEOUT_MS = 60_000;
-/** Each fruitless leader multiplies the silence that is tolerated by this, until it equals the fetch timeout. */
-const SILENCE_FACTOR = 8;
 /** Number of deviations above the mean that still count as usual. */
 const USUAL_DEVIATIONS = 4;
 /** Delays have a long tail on a busy machine: pauses are up to several times longer than the usual delay. */
 const TAIL_FACTOR = 4;
 /** Longer than a round trip between continents. The rest of a response time counts as a delay. */
 const MAX_ROUND_TRIP_MS = 300;
-/** A step is taken back when it was not needed for this many configured fetch timeouts. */
-const TIMEOUTS_PER_STEP = 30;
-/** A leader without committed records counts as fruitless only in its first fetch timeouts. Later it was just idle. */
-const TIMEOUTS_WITHOUT_COMMIT = 10;
-/** The steps that remain after the loss of a leader that has worked. */
-const LASTING_STEPS = 2;
-
-/** A leader that is silent for up to this many fetch timeouts may just be slow. */
-const MAX_SILENCE = 4;
-
-/** How a leader that was lost has performed. */
-interface LostLeader {
-  /** Time from its election until its loss. */
-  readonly tenureMs: number;
-  /** Whether it has committed more than the control records at the start of its epoch. */
-  readonly hasCommitted: boolean;
-}
+/** This many fetches in a row, each within the configured fetch timeout, end the backoff. */
+const TIMELY_FETCHES = 8;
 
 export class AdaptiveTimeouts {
   readonly #timing: RaftTiming;
@@ -49,10 +30,11 @@ export class AdaptiveTimeouts {
   /** How much later than expected messages arrive, beyond the round trip. */
   readonly #delay = new Average(0);
   #roundTripMs = 0;
-  /** Number of doublings. */
+  /** The steps of the backoff. */
   #steps = 0;
-  /** When the timeouts were last changed, or their last step was needed. */
-  #changedMs = Number.NEGATIVE_INFINITY;
+  #timelyFetches = 0;
+  /** The argument of the last call of `onExpiry`. */
+  #silentSinceMs: number | null = null;
   /** The last call of `onWorkingLeader`. */
   #workingEpoch = -1;
   #workingMs = 0;
@@ -94,9 +76,9 @@ export class AdaptiveTimeouts {
 
   /** How long the leader may take to answer that it is alive. */
   get leaderCheckTimeoutMs(): number {
+    if (this.#steps > 0) return this.fetchTimeoutMs;
     const usualMs = this.roundTripMs + TAIL_FACTOR * this.#delay.usualMaximum;
-    const learnedMs = this.#timing.leaderCheckTimeoutMs + usualMs;
-    return Math.min(learnedMs * SILENCE_FACTOR ** this.#steps, this.fetchTimeoutMs);
+    return Math.min(this.#timing.leaderCheckTimeoutMs + usualMs, this.fetchTimeoutMs);
   }
 
   /** The leader has responded to a fetch, `intervalMs` after its previous response. */
@@ -119,56 +101,34 @@ export class AdaptiveTimeouts {
     this.#roundTripMs = Math.min(sampleMs, this.#roundTripMs + (sampleMs - this.#roundTripMs) / 8);
   }
 
-  /** A timer of this replica was late by this time. */
+  /** A timer of this replica, or a message of a leader that it had given up, was late by this time. */
   onDelay(delayMs: number): void {
     this.#delay.add(delayMs);
   }
 
-  /** A leader that this replica had given up has sent a message after `silentMs`: the timeouts were too short for it. */
-  onLeaderAlive(silentMs: number, nowMs: number): void {
-    this.#delay.add(silentMs);
-    // After a much longer time this replica was probably suspended itself.
-    const isTimeoutTooShort =
-      silentMs >= this.fetchTimeoutMs && silentMs < MAX_SILENCE * this.fetchTimeoutMs;
-    if (isTimeoutTooShort) this.#double(nowMs);
+  /**
+   * A follower has given up its leader, or a leader its followers. One silence counts once: a follower that is cut off returns to
+   * the same leader after each lost pre-vote.
+   */
+  onExpiry(silentSinceMs: number): void {
+    if (silentSinceMs === this.#silentSinceMs) return;
+    this.#silentSinceMs = silentSinceMs;
+    this.#timelyFetches = 0;
+    if (this.fetchTimeoutMs < MAX_TIMEOUT_MS) this.#steps += 1;
   }
 
-  /** The leader has committed in its epoch and has contact with its followers. */
+  /** A fetch has succeeded, and the leader has committed in its epoch. */
   onWorkingLeader(epoch: number, nowMs: number): void {
     const silentMs = epoch === this.#workingEpoch ? nowMs - this.#workingMs : 0;
     this.#workingEpoch = epoch;
     this.#workingMs = nowMs;
-    if (this.#steps === 0) return;
-    const { fetchTimeoutMs } = this.#timing;
-    if (silentMs >= fetchTimeoutMs * 2 ** (this.#steps - 1)) this.#changedMs = nowMs;
-    if (nowMs - this.#changedMs < TIMEOUTS_PER_STEP * fetchTimeoutMs) return;
-    this.#steps -= 1;
-    this.#changedMs = nowMs;
-  }
-
-  /** Another leader was elected because the previous one was silent. */
-  onSilentLeaderReplaced({ tenureMs, hasCommitted }: LostLeader, nowMs: number): void {
-    const { fetchTimeoutMs } = this;
-    const wasFruitless = !hasCommitted && tenureMs < TIMEOUTS_WITHOUT_COMMIT * fetchTimeoutMs;
-    // Measured by the doubled timeout, ever longer tenures would count as short.
-    if (wasFruitless || tenureMs < this.#timing.fetchTimeoutMs) this.#double(nowMs);
-    else this.#steps = Math.min(this.#steps, LASTING_STEPS);
-  }
-
-  /** This replica has resigned as the leader because a majority did not fetch in time. */
-  onResignedWithoutMajority(nowMs: number): void {
-    this.#double(nowMs);
-  }
-
-  #double(nowMs: number): void {
-    if (this.fetchTimeoutMs < MAX_TIMEOUT_MS) this.#steps += 1;
-    this.#changedMs = nowMs;
+    this.#timelyFetches = silentMs < this.#timing.fetchTimeoutMs ? this.#timelyFetches + 1 : 0;
+    if (this.#timelyFetches >= TIMELY_FETCHES) this.#steps = 0;
   }
 
   #lengthen(timeoutMs: number): number {
-    return this.#steps === 0
-      ? timeoutMs
-      : Math.max(timeoutMs, Math.min(timeoutMs * 2 ** this.#steps, MAX_TIMEOUT_MS));
+    if (this.#steps <= 1) return timeoutMs;
+    return Math.max(timeoutMs, Math.min(timeoutMs * 2 ** (this.#steps - 1), MAX_TIMEOUT_MS));
   }
 }
 

@@ -2,7 +2,6 @@ import { expect, test } from "vitest";
 import { AdaptiveTimeouts } from "../../../src/raft/timeouts/adaptive-timeouts.ts";
 import { DEFAULT_TIMING } from "../../../src/raft/timeouts/timing.ts";
 
-const FRUITLESS = { tenureMs: 300, hasCommitted: false };
 const timeoutsOf = ({ fetchTimeoutMs, requestTimeoutMs, checkQuorumMs }: AdaptiveTimeouts) => [
   fetchTimeoutMs,
   requestTimeoutMs,
@@ -51,99 +50,43 @@ test("responses during writes do not hide the usual delays", () => {
   expect(timeouts.leaderCheckTimeoutMs).toBeGreaterThan(600);
 });
 
-test("a leader that answers after the fetch timeout gets twice the time, unless this replica was suspended", () => {
+function afterExpiries(count: number): AdaptiveTimeouts {
   const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
-  timeouts.onLeaderAlive(60_000, 0);
-  expect(timeouts.fetchTimeoutMs).toBe(2000);
-  timeouts.onLeaderAlive(2500, 0);
-  expect(timeouts.fetchTimeoutMs).toBe(4000);
-});
+  for (let i = 0; i < count; i++) timeouts.onExpiry(i);
+  return timeouts;
+}
 
-test("each fruitless leader doubles all timeouts, up to a minute", () => {
-  const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
-  const seen = [timeoutsOf(timeouts)];
-  for (let i = 0; i < 7; i++) {
-    timeouts.onSilentLeaderReplaced(FRUITLESS, i * 3000);
-    seen.push(timeoutsOf(timeouts));
-  }
-  expect(seen).toEqual([
-    [2000, 2000, 3000],
-    [4000, 4000, 6000],
-    [8000, 8000, 12_000],
-    [16_000, 16_000, 24_000],
-    [32_000, 32_000, 48_000],
-    [60_000, 60_000, 90_000],
-    [60_000, 60_000, 90_000],
-    [60_000, 60_000, 90_000],
-  ]);
-});
-
-test("after a fruitless leader, the next one gets more time to answer", () => {
-  const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
-  timeouts.onSilentLeaderReplaced(FRUITLESS, 0);
-  expect(timeouts.leaderCheckTimeoutMs).toBe(1200);
-  timeouts.onSilentLeaderReplaced(FRUITLESS, 2000);
-  expect(timeouts.leaderCheckTimeoutMs).toBe(8000);
-});
-
-test("a leader that has worked before it fell silent changes no timeout", () => {
-  const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
-  timeouts.onSilentLeaderReplaced({ tenureMs: 2500, hasCommitted: true }, 0);
-  timeouts.onSilentLeaderReplaced({ tenureMs: 600_000, hasCommitted: false }, 0);
+test("the first expiry gives the leader the configured fetch timeout to answer", () => {
+  const timeouts = afterExpiries(1);
+  expect(timeouts.leaderCheckTimeoutMs).toBe(2000);
   expect(timeoutsOf(timeouts)).toEqual([2000, 2000, 3000]);
 });
 
-test.each([
-  [1, 4000],
-  [2, 8000],
-  [5, 8000],
-])(
-  "after %i fruitless leaders, the loss of leaders that have worked for 3 s leaves a fetch timeout of %i ms",
-  (fruitless, fetchTimeoutMs) => {
-    const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
-    for (let i = 0; i < fruitless; i++) timeouts.onSilentLeaderReplaced(FRUITLESS, 0);
-    for (let i = 1; i <= 5; i++)
-      timeouts.onSilentLeaderReplaced({ tenureMs: 3000, hasCommitted: true }, i * 20_000);
-    expect(timeouts.fetchTimeoutMs).toBe(fetchTimeoutMs);
-  },
-);
-
-test("the timeouts return one step at a time while a leader works", () => {
-  const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
-  timeouts.onSilentLeaderReplaced(FRUITLESS, 0);
-  timeouts.onSilentLeaderReplaced(FRUITLESS, 0);
-  const changes: [number, number][] = [];
-  let last = timeouts.fetchTimeoutMs;
-  for (let nowMs = 0; nowMs <= 600_000; nowMs += 1000) {
-    timeouts.onWorkingLeader(1, nowMs);
-    if (timeouts.fetchTimeoutMs === last) continue;
-    last = timeouts.fetchTimeoutMs;
-    changes.push([nowMs, last]);
-  }
-  expect(changes).toEqual([
-    [60_000, 4000],
-    [120_000, 2000],
+test("each further expiry doubles all timeouts, up to a minute", () => {
+  expect([2, 3, 6, 100].map(afterExpiries).map(timeoutsOf)).toEqual([
+    [4000, 4000, 6000],
+    [8000, 8000, 12_000],
+    [60_000, 60_000, 90_000],
+    [60_000, 60_000, 90_000],
   ]);
 });
 
-test("the timeouts keep a step for as long as the leader needs it", () => {
+test("repeated expiries during one silence count once", () => {
   const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
-  for (let i = 0; i < 3; i++) timeouts.onSilentLeaderReplaced(FRUITLESS, 0);
-  const seen = new Set<number>();
-  for (let nowMs = 0; nowMs <= 3_600_000; nowMs += 5000) {
-    timeouts.onWorkingLeader(1, nowMs);
-    seen.add(timeouts.fetchTimeoutMs);
-  }
-  expect([...seen]).toEqual([16_000, 8000]);
+  for (let i = 0; i < 10; i++) timeouts.onExpiry(500);
+  expect(timeouts.fetchTimeoutMs).toBe(2000);
 });
 
-test("a leader that is cut off every three minutes does not accumulate steps", () => {
-  const timeouts = new AdaptiveTimeouts(DEFAULT_TIMING);
-  for (let epoch = 1; epoch <= 20; epoch++) {
-    const startMs = epoch * 180_000;
-    timeouts.onResignedWithoutMajority(startMs);
-    for (let elapsedMs = 10_000; elapsedMs < 180_000; elapsedMs += 500)
-      timeouts.onWorkingLeader(epoch, startMs + elapsedMs);
-  }
-  expect(timeouts.fetchTimeoutMs).toBe(2000);
+test("eight timely fetches restore the configured timeouts after any number of expiries", () => {
+  const timeouts = afterExpiries(6);
+  for (let i = 1; i <= 7; i++) timeouts.onWorkingLeader(1, i * 5);
+  expect(timeouts.fetchTimeoutMs).toBe(60_000);
+  timeouts.onWorkingLeader(1, 40);
+  expect([timeouts.fetchTimeoutMs, timeouts.leaderCheckTimeoutMs]).toEqual([2000, 150]);
+});
+
+test("the timeouts stay long while fetches take longer than the configured timeout", () => {
+  const timeouts = afterExpiries(3);
+  for (let i = 0; i < 100; i++) timeouts.onWorkingLeader(1, i * 5000);
+  expect(timeouts.fetchTimeoutMs).toBe(8000);
 });

@@ -107,3 +107,33 @@ test("a leader that has resigned is given up as soon as it says so", () => {
   lone.confirm(check!, { leaderId: -1 });
   expect(lone.replica.takeRoleChanges()).toMatchObject([{ cause: "leader-resigned" }]);
 });
+
+test("after six pauses, a follower gives up a silent leader within the configured fetch timeout", () => {
+  const lone = follower();
+  for (let pause = 0; pause < 6; pause++) {
+    lone.nowMs += 5000;
+    lone.act((replica) => replica.onDeadline(lone.nowMs));
+    lone.request("beginQuorumEpoch", 1, beginEpoch(2, 4));
+  }
+  for (let i = 0; i < 10; i++) {
+    const fetch = lone.takeCalls().findLast(({ api }) => api === "fetch");
+    lone.respond<"fetch">(fetch!, fetchResponse({ id: 2, epoch: 4 }, { highWatermark: 0n }));
+  }
+  expect(lone.replica.role).toBe("follower");
+  lone.advance(2000);
+  expect(lone.replica.role).toBe("prospective");
+});
+
+test("a follower whose timeouts have grown gives an Apache leader only the configured one", () => {
+  const lone = new LoneReplica(1, 3);
+  for (let resignations = 1; resignations <= 2; resignations++) {
+    lone.lead();
+    while (lone.replica.isLeader) lone.advance(1000);
+  }
+  lone.apacheIds.add(2);
+  lone.request("beginQuorumEpoch", 1, beginEpoch(2, lone.replica.epoch + 1));
+  lone.advance(1999);
+  expect([lone.replica.role, lone.replica.fetchTimeoutMs]).toEqual(["follower", 4000]);
+  lone.advance(1);
+  expect(lone.replica.role).toBe("prospective");
+});

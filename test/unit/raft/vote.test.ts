@@ -276,7 +276,7 @@ test("the first preferred candidate starts an election at once after EndQuorumEp
 
 test("a lost pre-vote delays the next one by one request timeout, even if leaders without a majority have lengthened the timeouts", () => {
   const lone = new LoneReplica(1, 3);
-  for (let resignations = 1; resignations <= 3; resignations++) {
+  for (let resignations = 1; resignations <= 4; resignations++) {
     lone.lead();
     while (lone.replica.isLeader) lone.advance(1000);
   }

@@ -34,25 +34,6 @@ test("an Apache leader has the whole fetch timeout to respond", () => {
   expect(cluster.status(follower).epoch).toBe(epoch + 1);
 });
 
-test("a follower whose timeouts have grown gives an Apache leader only the configured one", () => {
-  const cluster = new StandIns();
-  const [former] = cluster.byRole;
-  cluster.silentIds.add(former);
-  cluster.run(3500);
-  cluster.silentIds.clear();
-  cluster.run(5000);
-  const leader = cluster.leader();
-  cluster.replace([leader]);
-  expect([cluster.status(former).role, cluster.parts(former).replica.fetchTimeoutMs]).toEqual([
-    "follower",
-    4000,
-  ]);
-  const { epoch } = cluster.status(leader);
-  cluster.silentIds.add(leader);
-  cluster.run(3000);
-  expect(cluster.status(former).epoch).toBe(epoch + 1);
-});
-
 test("a voter is elected by voters without pre-votes, but not while they follow a leader", () => {
   const cluster = new StandIns();
   const [leader, quorate, apache] = cluster.byRole;
