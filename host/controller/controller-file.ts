@@ -20,6 +20,7 @@ import {
   type ControllerConfig,
   controllerConfig,
 } from "../../src/controller/quorum/controller-config.ts";
+import { isSameAddress } from "../../src/raft/membership/peer-endpoints.ts";
 import { parseProperties } from "../../src/state/java/java-properties.ts";
 import {
   ADDRESS_HEADER,
@@ -45,8 +46,8 @@ export interface ControllerFile {
   /** Every advertised listener has a host. */
   readonly node: NodeConfig;
   readonly config: ControllerConfig;
-  /** The address of the voters' listener if the file has advertised.listeners; null for a default. */
-  readonly advertisedAddress: Address | null;
+  /** The listeners that advertise no host. They have the short name of the machine until the start resolves the full one. */
+  readonly unnamedListeners: readonly string[];
   /** The absolute path of metadata.log.dir. */
   readonly metadataDirectory: string;
   /** The metadata directory and those of log.dirs, sorted. */
@@ -71,8 +72,8 @@ export function readControllerFile(
   if (secret !== undefined) given.set(DELEGATION_SECRET_PROPERTY, secret);
   const { httpListener, advertisedListeners } = nodeConfig(given);
   const isLocal = isLoopbackName(httpListener.host);
-  const advertised = advertisedListeners.map(
-    ({ name, host, port }) => `${name}://${addressText({ host: host || hostname(), port })}`,
+  const advertised = advertisedListeners.map(({ name, host, port }) =>
+    listenerText({ name, host: host || hostname(), port }),
   );
   const properties = localProperties({
     [AUTHENTICATION_REQUIRED]: String(!isLocal),
@@ -100,10 +101,7 @@ export function readControllerFile(
     properties,
     node,
     config,
-    advertisedAddress:
-      given.get("advertised.listeners") && advertisedListeners[0].host
-        ? advertisedListeners[0]
-        : null,
+    unnamedListeners: advertisedListeners.filter(({ host }) => host === "").map(({ name }) => name),
     metadataDirectory: resolve(node.metadataLogDir),
     directories: [...new Set(directories)].sort(),
     needsLocalToken: isLocal && isSecured && !given.has(AUTHENTICATION_REQUIRED),
@@ -130,24 +128,19 @@ export function readDocument({
   return readFormatDocument(metadataDirectory, meta);
 }
 
-/** A voter of a dynamic quorum moves to another advertised address only while it follows a leader, and a static one never. */
-export function addressWarnings(
-  { advertisedAddress, node }: ControllerFile,
-  { controllers }: FormatDocument,
-): string[] {
-  const isDynamic = controllers.length > 0;
-  const voter = (isDynamic ? controllers : node.voters).find(({ id }) => id === node.nodeId);
-  if (advertisedAddress === null || voter === undefined) return [];
-  const [advertised, known] = [addressText(advertisedAddress), addressText(voter)];
-  if (advertised.toLowerCase() === known.toLowerCase()) return [];
-  if (isDynamic) {
-    return [
-      `advertised.listeners has the address ${advertised}, but voter ${node.nodeId} was formatted with ${known}. It moves when a leader reaches it at the new one; \`quorate voter list\` shows which one is in use.`,
-    ];
-  }
+/** A static voter with two addresses works only if both lead to it. */
+export function addressWarnings({ node }: ControllerFile): string[] {
+  const [advertised] = node.advertisedListeners;
+  const voter = node.voters.find(({ id }) => id === node.nodeId);
+  if (voter === undefined || isSameAddress(advertised, voter)) return [];
   return [
-    `advertised.listeners has the address ${advertised}, but brokers and other controllers reach voter ${node.nodeId} at ${known}, its address in controller.quorum.voters.`,
+    `Voter ${node.nodeId} advertises ${addressText(advertised)}, but has the address ${addressText(voter)} in controller.quorum.voters. Brokers and other controllers use both. If they cannot reach one, correct that property or advertised.listeners.`,
   ];
+}
+
+/** `NAME://host:port`. */
+export function listenerText(listener: Address & { readonly name: string }): string {
+  return `${listener.name}://${addressText(listener)}`;
 }
 
 /** `host:port`, with brackets around an IPv6 address. */

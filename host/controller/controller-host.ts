@@ -28,6 +28,7 @@ import { Supervisor } from "../workerd/supervisor.ts";
 import {
   addressWarnings,
   type ControllerFile,
+  listenerText,
   readControllerFile,
   readDocument,
 } from "./controller-file.ts";
@@ -37,7 +38,12 @@ import {
   socketPaths,
 } from "./controller-process.ts";
 import { HttpService } from "./http-service.ts";
-import { type Certificates, openCertificates, openNetwork } from "./network.ts";
+import {
+  advertisedProperties,
+  type Certificates,
+  openCertificates,
+  openNetwork,
+} from "./network.ts";
 import { describeQuorum, OtherVoters } from "./other-voters.ts";
 import {
   completeWhileStopped,
@@ -95,10 +101,9 @@ export async function startController(
   const localToken = file.needsLocalToken ? openLocalToken(place.folder) : undefined;
   const listener = { ...node.httpListener, localToken };
   const http = new HttpService({ ...common, listener, certificates, writeLine });
-  const network = {
-    listeners: await openNetwork(file, certificates, { ...place, writeLine }),
-    httpUrl: await http.listen(),
-  };
+  const bound = await openNetwork(file, certificates, { ...place, writeLine });
+  common.properties = await advertisedProperties(file, bound);
+  const network = { listeners: bound.map(listenerText), httpUrl: await http.listen() };
   const start = (write: WriteLine) => supervise(file, common, http, write);
   const running = isUndecided(metadataDirectory)
     ? await startUndecided({ ...common, others, writeLine }, start, async (isNew) => {
@@ -142,7 +147,7 @@ async function readSetup(
       writeEvent(writeLine, "configuration-warning", { reason: OPEN_API });
   }
   const document = readDocument(file);
-  for (const reason of [...file.warnings, ...addressWarnings(file, document)])
+  for (const reason of [...file.warnings, ...addressWarnings(file)])
     writeEvent(writeLine, "configuration-warning", { reason });
   return { file, document, certificates };
 }

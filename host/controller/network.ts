@@ -1,10 +1,12 @@
 // The network sockets of `quorate controller`: a front for each controller listener, and the dialer.
 
+import type { Listener } from "../../src/controller/properties/listeners.ts";
 import { startDialer } from "../network/dialer/dialer.ts";
 import { startKafkaFront } from "../network/front/kafka-front.ts";
+import { bindHost, canonicalHostName } from "../network/host-names.ts";
 import { ListenerTls } from "../network/tls/listener-tls.ts";
 import type { WriteLine } from "../output/write-event.ts";
-import { addressText, type ControllerFile } from "./controller-file.ts";
+import { type ControllerFile, listenerText } from "./controller-file.ts";
 import type { SocketPaths } from "./controller-process.ts";
 
 /** The TLS material of the listeners that have any, by name. */
@@ -36,18 +38,19 @@ export async function openNetwork(
   { node, properties, config }: ControllerFile,
   byListener: Certificates,
   { sockets, writeLine }: { readonly sockets: SocketPaths; readonly writeLine: WriteLine },
-): Promise<readonly string[]> {
+): Promise<readonly Listener[]> {
   await startDialer({
     path: sockets.dialer,
     properties: new Map(Object.entries(properties)),
     tls: byListener.get(node.listeners[0].name) ?? null,
   });
-  const listeners: string[] = [];
-  for (const { name: listener, host, port } of node.listeners) {
+  const listeners: Listener[] = [];
+  for (const configured of node.listeners) {
+    const { name: listener, host, port } = configured;
     const tls = byListener.get(listener) ?? null;
     const front = await startKafkaFront({
       listener,
-      host,
+      host: await bindHost(host),
       port,
       tls,
       socketPath: sockets.kafka,
@@ -55,7 +58,21 @@ export async function openNetwork(
       acceptsPerSecond: config.connections.acceptsPerSecond,
       writeLine,
     });
-    listeners.push(`${listener}://${addressText({ host, port: front.port })}`);
+    listeners.push({ ...configured, port: front.port });
   }
   return listeners;
+}
+
+/** The properties of the running controller: its advertised listeners have the full name of the machine, and the ports of `bound`. */
+export async function advertisedProperties(
+  { node, properties, unnamedListeners }: ControllerFile,
+  bound: readonly Listener[],
+): Promise<Record<string, string>> {
+  const machine = unnamedListeners.length > 0 ? await canonicalHostName() : "";
+  const advertised = node.advertisedListeners.map(({ name, host, port }) => ({
+    name,
+    host: unnamedListeners.includes(name) ? machine : host,
+    port: port || (bound.find((one) => one.name === name)?.port ?? 0),
+  }));
+  return { ...properties, "advertised.listeners": advertised.map(listenerText).join() };
 }

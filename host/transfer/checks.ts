@@ -3,7 +3,7 @@
 import { LISTENER_NAME } from "../../src/controller/quorum/membership.ts";
 import { decodeRecord } from "../../src/protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../src/protocol/record-batch.ts";
-import type { Endpoint } from "../../src/raft/membership/voter-set.ts";
+import { type Endpoint, endpointOn } from "../../src/raft/membership/voter-set.ts";
 import { SUPPORTED_FEATURES } from "../../src/state/features/features.ts";
 import { isLevel, levelName, METADATA_FEATURE } from "../../src/state/features/metadata-version.ts";
 import type { MetadataView } from "../../src/state/model/metadata-view.ts";
@@ -118,10 +118,25 @@ export function formerControllers({
   staticVoterIds,
   view,
 }: ReplayedCopy): readonly { id: number; directoryId?: string; endpoints: readonly Endpoint[] }[] {
-  if (voters.length > 0) return voters;
+  if (voters.length > 0) return withSharedListenerFirst(voters);
   const registered = new Map(view.controllers().map((one) => [one.controllerId, one.endpoints]));
   const ids = staticVoterIds.length > 0 ? staticVoterIds : [...registered.keys()];
-  return ids.map((id) => ({ id, endpoints: registered.get(id) ?? [] }));
+  return withSharedListenerFirst(ids.map((id) => ({ id, endpoints: registered.get(id) ?? [] })));
+}
+
+/** During a change of the listener, the first endpoints of the controllers can belong to different listeners. */
+function withSharedListenerFirst<T extends { readonly endpoints: readonly Endpoint[] }>(
+  controllers: readonly T[],
+): T[] {
+  const known = controllers.filter(({ endpoints }) => endpoints.length > 0);
+  const shared = known[0]?.endpoints.find(({ name }) =>
+    known.every((one) => endpointOn(name, one) !== undefined),
+  );
+  const rank = ({ name }: Endpoint): number => (name === shared?.name ? 0 : 1);
+  return controllers.map((one) => ({
+    ...one,
+    endpoints: one.endpoints.toSorted((a, b) => rank(a) - rank(b)),
+  }));
 }
 
 /**

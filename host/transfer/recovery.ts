@@ -4,6 +4,8 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import { LISTENER_NAME } from "../../src/controller/quorum/membership.ts";
+import { endpointOn } from "../../src/raft/membership/voter-set.ts";
 import type { ControllerFile } from "../controller/controller-file.ts";
 import { explain } from "../output/explain.ts";
 import { runningProcessOf } from "../storage/data/data-lock.ts";
@@ -66,7 +68,11 @@ export async function readRemains(remains: Remains, workspace: Workspace): Promi
     notes: errors,
     runningIds: [...runningIds, isOwnRunning && file.node.nodeId].filter((id) => id !== false),
     async assess(selected, replayed, copies) {
-      const voters = formerControllers(replayed).flatMap(({ endpoints }) => endpoints.slice(0, 1));
+      // The probe has the security protocol of this listener.
+      const listenerName = file?.node.listeners[0].name ?? LISTENER_NAME;
+      const voters = formerControllers(replayed).flatMap(
+        (voter) => endpointOn(listenerName, voter) ?? voter.endpoints.slice(0, 1),
+      );
       await requireLostMajority(voters, file, selected.clusterId);
       return assessLosses(selected, replayed, copies);
     },

@@ -95,7 +95,12 @@ export class QuorumNode implements OpenNode {
       (call) => this.#outbox.push(this.#addressed(call)),
       this.#config.timing.requestTimeoutMs,
     );
-    this.#clones = new CloneWatch(this.#peerMessages, options.document ?? undefined, nowMs);
+    this.#clones = new CloneWatch(
+      this.#peerMessages,
+      options.document ?? undefined,
+      this.#config.properties,
+      nowMs,
+    );
     this.#budget = new WorkBudget(workBudget);
     this.#memory = new MemoryBudget(this.#config.clientBufferBytes, options.isolateMemory);
     this.#metrics = new ControllerMetrics(nowMs);

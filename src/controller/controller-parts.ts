@@ -90,7 +90,8 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   const clock = new QuorumClock({ ...options, isFollower }, nowMs);
   const storage = { log, snapshots, guard, clock, elections: stores.elections };
   const isApache = (id: number): boolean => apachePeers.has(id);
-  const start = { prng, nowMs, isApache, ...startWaits(settings, options.isRestart) };
+  const hasMoved = (): boolean => options.clones.hasMoved;
+  const start = { prng, nowMs, isApache, hasMoved, ...startWaits(settings, options.isRestart) };
   const replica: Replica = new Replica({ ...replicaSettings(settings), ...storage, ...start });
   const metadata = new LocalMetadata(log, replica);
   apachePeers.update({ settings, replica, metadata }, nowMs);
@@ -177,6 +178,7 @@ function replicaSettings({ controllerId, document, membership, config }: Setting
     nodeId: controllerId,
     isAnonymous: document.isFollower === true,
     ...membership,
+    advertised: isHosted(document) ? [] : membership.endpoints,
     timing: config.timing,
     kraftVersionRange: { min: 0, max: KRAFT_VERSION },
   };

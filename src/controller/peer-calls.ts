@@ -121,7 +121,11 @@ export class PeerCalls {
     if (effect.kind === "confirm-leader") {
       const leader = replica.voters().find(({ id }) => id === this.#controllerId);
       if (effect.request.leaderId !== leader?.id) return null;
-      const body = confirmationRequest(effect.request, { clusterId, voterId }, leader.endpoints);
+      const body = confirmationRequest(
+        effect.request,
+        { clusterId, voterId },
+        replica.ownEndpoints,
+      );
       const request = { api: "beginQuorumEpoch", body, replaces: "confirmLeader" } as const;
       return this.#encode(correlationId, request);
     }

@@ -45,8 +45,12 @@ export interface ReplicaOptions {
    */
   readonly isAnonymous?: boolean;
   readonly directoryId: Uuid;
-  /** The listener whose endpoints responses contain, such as CONTROLLER. */
+  /** The listener on which this replica calls the others, and whose endpoints its responses contain, such as CONTROLLER. */
   readonly listenerName: string;
+  /** The advertised listeners. Without any, the endpoints of this replica are those in the voter set. */
+  readonly advertised?: readonly Endpoint[];
+  /** Whether this voter is known not to respond at its address in the voter set. By default it responds there. */
+  readonly hasMoved?: () => boolean;
   readonly log: RaftLog;
   readonly snapshots: Snapshots;
   /** Protects the data of brokers. Without it observers are served as Kafka's controllers serve them. */
@@ -94,6 +98,8 @@ export class Core {
   readonly self: ReplicaKey;
   readonly isAnonymous: boolean;
   readonly listenerName: string;
+  readonly advertised: readonly Endpoint[];
+  readonly hasMoved: () => boolean;
   readonly log: RaftLog;
   readonly snapshots: Snapshots;
   readonly guard: ObserverGuard | null;
@@ -142,6 +148,8 @@ export class Core {
     const id = this.isAnonymous ? ANONYMOUS_ID : options.nodeId;
     this.self = { id, directoryId: options.directoryId };
     this.listenerName = options.listenerName;
+    this.advertised = options.advertised ?? [];
+    this.hasMoved = options.hasMoved ?? (() => false);
     this.log = options.log;
     this.snapshots = options.snapshots;
     this.guard = options.guard ?? null;
@@ -244,6 +252,12 @@ export class Core {
     const { leader } = this;
     if (leader === null) return [];
     return [{ nodeId: leader.id, host: leader.endpoint.host, port: leader.endpoint.port }];
+  }
+
+  /** The endpoints that this replica announces as the leader. In a dynamic quorum it has written them to the voter set. */
+  get ownEndpoints(): readonly Endpoint[] {
+    if (this.voters.kraftVersion === 0 && this.advertised.length > 0) return this.advertised;
+    return this.voters.byId(this.self.id)?.endpoints ?? [];
   }
 
   /** The endpoint for a call to a voter, the leader or a bootstrap server; null if it is unknown. */

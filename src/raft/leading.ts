@@ -4,7 +4,8 @@ import { assert } from "../base/assert.ts";
 import { encodeControlRecord, type NewControlRecord } from "../protocol/control-record.ts";
 import { type Batch, type BatchRecord, encodeBatch } from "../protocol/record-batch.ts";
 import type { Core } from "./core.ts";
-import type { Voter } from "./membership/voter-set.ts";
+import { hasSameEndpoints } from "./membership/peer-endpoints.ts";
+import { endpointOn, type Voter } from "./membership/voter-set.ts";
 import { inMetadataTopic } from "./metadata-partition.ts";
 import { reachedByMajority } from "./progress/high-watermark.ts";
 import { LeaderProgress } from "./progress/leader-progress.ts";
@@ -47,8 +48,25 @@ function epochStartRecords(core: Core, granting: readonly number[]): NewControlR
       grantingVoters: granting.map((voterId) => ({ voterId })),
     },
   };
-  if (core.voters.isInLog || core.voters.kraftVersion === 0) return [leaderChange];
-  return [leaderChange, ...voterSetRecords(voters, core.kraftVersionRange)];
+  if (core.voters.kraftVersion === 0) return [leaderChange];
+  const updated = votersWithOwnListeners(core);
+  if (core.voters.isInLog && updated === null) return [leaderChange];
+  return [leaderChange, ...voterSetRecords(updated ?? voters, core.kraftVersionRange)];
+}
+
+/**
+ * The voters with the advertised listeners of this leader (KIP-853); null if they have these already. The address at which the other
+ * voters call it stays as long as it works, because a wrong one would stop the quorum. A later leader tests the new address.
+ */
+function votersWithOwnListeners(core: Core): Voter[] | null {
+  const { advertised, listenerName, voters } = core;
+  const listed = voters.byId(core.self.id);
+  if (listed === undefined || advertised.length === 0) return null;
+  const keepsAddress = core.peers.length > 0 && !core.hasMoved();
+  const kept = keepsAddress ? endpointOn(listenerName, listed) : undefined;
+  const endpoints = advertised.map((one) => (one.name === listenerName ? (kept ?? one) : one));
+  if (hasSameEndpoints(listed, { endpoints })) return null;
+  return voters.voters.map((voter) => (voter === listed ? { ...voter, endpoints } : voter));
 }
 
 /** The records that put a voter set in force, at the highest kraft.version of the range. */
@@ -156,7 +174,7 @@ export function resign(
             candidateDirectoryId: voter.directoryId,
           })),
         }),
-        leaderEndpoints: core.voters.byId(core.self.id)?.endpoints ?? [],
+        leaderEndpoints: core.ownEndpoints,
       },
       core.timeouts.requestTimeoutMs,
     );
@@ -232,7 +250,7 @@ function announce(core: Core, role: Leader, id: number): void {
         leaderId: core.self.id,
         leaderEpoch: core.quorumState.epoch,
       }),
-      leaderEndpoints: core.voters.byId(core.self.id)?.endpoints ?? [],
+      leaderEndpoints: core.ownEndpoints,
     },
     core.timeouts.requestTimeoutMs,
   );

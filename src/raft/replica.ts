@@ -222,6 +222,11 @@ export class Replica {
     return this.#core.voters.kraftVersion;
   }
 
+  /** The endpoints that this replica announces as the leader. */
+  get ownEndpoints(): readonly Endpoint[] {
+    return this.#core.ownEndpoints;
+  }
+
   /** The endpoint for a call to a voter, the leader or a bootstrap server; null if it is unknown. */
   endpointOf(id: number): Endpoint | null {
     return this.#core.endpointOf(id);

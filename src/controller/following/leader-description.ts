@@ -2,6 +2,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import type { ResponseOf } from "../../protocol/apis.ts";
+import { isSameAddress } from "../../raft/membership/peer-endpoints.ts";
 import { endpointOn } from "../../raft/membership/voter-set.ts";
 import { inMetadataTopic } from "../../raft/metadata-partition.ts";
 import type { Replica } from "../../raft/replica.ts";
@@ -24,8 +25,12 @@ export function describeAtLeader(
   onResult: (result: { quorum: Described | null; isDenied: boolean }, nowMs: number) => void,
 ): void {
   const request = { topics: inMetadataTopic({}) };
+  const called = replica.endpointOf(replica.leaderId) ?? undefined;
   peerMessages.requestKafka(replica.leaderId, "describeQuorum", request, (response, nowMs) => {
-    const quorum = response && quorumIn(response, settings.membership.listenerName);
+    // `quorate follow` knows only addresses, and not the name of their listener.
+    const endpoints = response?.nodes.flatMap(({ listeners }) => listeners);
+    const used = endpoints?.find((endpoint) => isSameAddress(endpoint, called));
+    const quorum = response && quorumIn(response, used?.name ?? settings.membership.listenerName);
     const isDenied = response?.errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
     onResult({ quorum, isDenied }, nowMs);
   });

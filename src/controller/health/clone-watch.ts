@@ -5,8 +5,15 @@
 
 import * as v from "valibot";
 import { DamageError } from "../../base/damage-error.ts";
-import { isReplicaOf, type ReplicaKey, type Voter } from "../../raft/membership/voter-set.ts";
+import {
+  endpointOn,
+  isReplicaOf,
+  type ReplicaKey,
+  type Voter,
+} from "../../raft/membership/voter-set.ts";
 import type { FormatDocument } from "../api/format-document.ts";
+import { controllerListenerNames, type Properties } from "../properties/listeners.ts";
+import { LISTENER_NAME } from "../quorum/membership.ts";
 import { ID, type MessageKind, type PeerMessages } from "./peer-messages.ts";
 
 interface Incarnation extends ReplicaKey {
@@ -30,14 +37,22 @@ const RETRY_MS = 2000;
 
 export class CloneWatch {
   readonly #peerMessages: PeerMessages;
+  /** The listener whose security protocol the calls of this controller use. */
+  readonly #listenerName: string;
   readonly #own: Incarnation | null;
   /** The address of the last request. */
   #address = "";
   #nextRequestMs = 0;
-  #result: "unknown" | "alone" | "clone" = "alone";
+  #result: "unknown" | "alone" | "moved" | "clone" = "alone";
 
   /** Without `document` the host itself runs only one instance of each controller. */
-  constructor(peerMessages: PeerMessages, document: FormatDocument | undefined, nowMs: number) {
+  constructor(
+    peerMessages: PeerMessages,
+    document: FormatDocument | undefined,
+    properties: Properties,
+    nowMs: number,
+  ) {
+    this.#listenerName = controllerListenerNames(properties)[0] ?? LISTENER_NAME;
     this.#peerMessages = peerMessages;
     const own = document?.node && { ...document.node, clusterId: document.clusterId };
     this.#own = own === undefined ? null : { ...own, startedMs: nowMs };
@@ -52,7 +67,12 @@ export class CloneWatch {
 
   /** Whether a request has shown that no other process runs as this voter. */
   get isAlone(): boolean {
-    return this.#result === "alone";
+    return this.#result === "alone" || this.hasMoved;
+  }
+
+  /** Whether no process has responded as this voter at its address in the voter set. */
+  get hasMoved(): boolean {
+    return this.#result === "moved";
   }
 
   /** What is wrong with this controller if it is a clone; else null. */
@@ -67,7 +87,7 @@ export class CloneWatch {
     if (own === null) return;
     // A sole voter and its clone form no quorum together.
     const listed = voters.length > 1 ? voters.find((one) => isReplicaOf(one, own)) : undefined;
-    const endpoint = listed?.endpoints[0];
+    const endpoint = endpointOn(this.#listenerName, listed);
     const address = endpoint === undefined ? "" : `${endpoint.host}:${endpoint.port}`;
     if (address !== this.#address) this.#result = endpoint === undefined ? "alone" : "unknown";
     else if (nowMs < this.#nextRequestMs) return;
@@ -78,7 +98,8 @@ export class CloneWatch {
       if (address !== this.#address) return;
       const isVoter = found?.clusterId === own.clusterId && isReplicaOf(listed, found);
       const isOwn = isVoter && found.startedMs === own.startedMs;
-      this.#result = isVoter && !isOwn ? "clone" : "alone";
+      if (isVoter) this.#result = isOwn ? "alone" : "clone";
+      else this.#result = "moved";
       if (!isOwn) this.#nextRequestMs = receivedMs + RETRY_MS;
     });
   }

@@ -21,6 +21,8 @@ interface Received
   extends Pick<Request, "sender" | "responder">,
     Pick<RequestContext, "api" | "version" | "moreParts"> {
   readonly body: object;
+  /** The controller listener of the connection, if the request has come directly from one. */
+  readonly listener?: string | null;
   /** The size of the encoded request, which stays in memory with the decoded one. */
   readonly frameBytes: number;
   /** A read that waits is dropped when this connection is closed. */
@@ -93,11 +95,12 @@ export class KafkaApiRequest implements Request {
     { caller, responder, nowMs, receivedMs }: Turn,
     responseRecords?: RequestContext["responseRecords"],
   ): Steps<void> | undefined {
-    const { api, version, moreParts, connection } = this.#received;
+    const { api, version, moreParts, connection, listener } = this.#received;
     if (this.scheduling?.lane === "read" && connection?.isClosed === true) return undefined;
     const context = {
       api,
       version,
+      listenerName: listener ?? this.parts.settings.membership.listenerName,
       moreParts,
       caller,
       responder,

@@ -26,6 +26,7 @@ import type { Responder } from "../quorum/responder.ts";
 import { errorResponse } from "./error-response.ts";
 import { describeApiVersions, unsupportedApiVersions } from "./handlers/describe-api-versions.ts";
 import { KafkaApiRequest } from "./kafka-api-request.ts";
+import { responseOnListener } from "./leader-endpoint.ts";
 import { isServed, SERVED_APIS, type ServingParts } from "./served-apis.ts";
 import { hasUnknownEnumValue } from "./unknown-enum-values.ts";
 import { asObserver, isVoterId } from "./voter-impersonation.ts";
@@ -112,7 +113,9 @@ export function handleFrame(
     handleEnvelope(parts, body as RequestOf<typeof api>, context);
     return null;
   }
-  const responder = directResponder(api, body, frame, { reply, encode });
+  const listener = sender === "voter" ? null : sender.listener;
+  const answered = { name: api, request: body, frame };
+  const responder = directResponder(parts, answered, listener, { reply, encode });
   const request =
     caller.kind === "voter"
       ? body
@@ -128,6 +131,7 @@ export function handleFrame(
     const received = {
       api,
       version,
+      listener,
       body: request,
       moreParts,
       frameBytes,
@@ -159,14 +163,17 @@ export function responseWithoutMetadata({ api, frame, body }: DecodedRequest): U
 }
 
 function directResponder(
-  name: ApiName,
-  request: object,
-  frame: RequestFrame,
+  parts: FrameParts,
+  answered: Omit<ForwardedRequest, "sender">,
+  listener: string | null,
   { reply, encode }: Pick<EnvelopeContext, "reply" | "encode">,
 ): Responder {
-  const answered = { name, request, frame };
+  const { name, request, frame } = answered;
   return {
-    respond: (body, _asOf, sendOrder) => reply(encodeAnswer(encode, answered, body), sendOrder),
+    respond: (body, _asOf, sendOrder) => {
+      const response = listener === null ? body : responseOnListener(parts, listener, name, body);
+      reply(encodeAnswer(encode, answered, response), sendOrder);
+    },
     refuse: (error, message) => {
       const body = errorResponse(name, frame.version, request, error, message);
       reply(encodeAnswer(encode, answered, body));

@@ -38,7 +38,7 @@ interface IdentityParts {
 }
 
 interface LeaderParts extends IdentityParts {
-  readonly replica: Pick<Replica, "epoch" | "voters">;
+  readonly replica: Pick<Replica, "epoch" | "voters" | "ownEndpoints">;
 }
 
 export function ownIdentity({ controllerId: id, membership, document }: Settings): Identity {
@@ -104,7 +104,7 @@ function checkApache(
   const request = confirmationRequest(
     { leaderId, leaderEpoch: replica.epoch, voterDirectoryId: expected.directoryId },
     { clusterId: document.clusterId, voterId: expected.id },
-    replica.voters().find(({ id }) => id === leaderId)?.endpoints ?? [],
+    replica.ownEndpoints,
   );
   peerMessages.requestKafka(to, "beginQuorumEpoch", request, (response) =>
     onResult(response !== null && confirmationIn(response).leaderId === leaderId),

@@ -1,13 +1,13 @@
 /**
- * What a controller asks of the leader for itself. It registers (KIP-919). With listeners, a voter also reports a new address, and
+ * What a controller asks of the leader for itself. It registers (KIP-919). With listeners, a voter also reports changed endpoints, and
  * with controller.quorum.auto.join.enable an observer becomes a voter (KIP-853). Changes of the voters are logged.
  */
 
 import { ErrorCode, errorName } from "../../base/error-code.ts";
 import type { Prng } from "../../base/prng.ts";
 import type { RequestInit } from "../../protocol/apis.ts";
-import { isSameAddress } from "../../raft/membership/peer-endpoints.ts";
-import { endpointOn, type Voter } from "../../raft/membership/voter-set.ts";
+import { hasSameEndpoints } from "../../raft/membership/peer-endpoints.ts";
+import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { KRAFT_VERSION } from "../../state/features/features.ts";
 import type { CloneWatch } from "../health/clone-watch.ts";
@@ -72,7 +72,7 @@ export class OwnMembership {
     } else if (!replica.isVoter) {
       // The registration with this id belongs to the voter, which may still run.
       if (hasListeners) this.#replace(listed);
-    } else if (!this.#registerIfDue(nowMs) && hasListeners) this.#updateAddress(listed);
+    } else if (!this.#registerIfDue(nowMs) && hasListeners) this.#updateEndpoints(listed);
   }
 
   /** Returns whether a request was sent. A new leader gets it at once, because its predecessor may have lost the record. */
@@ -110,13 +110,10 @@ export class OwnMembership {
     this.#send("removeRaftVoter", { ...this.#identity(), voterDirectoryId: previous.directoryId });
   }
 
-  #updateAddress(listed: Voter): void {
-    const { settings, replica, clones } = this.#parts;
+  #updateEndpoints(listed: Voter): void {
+    const { replica, clones } = this.#parts;
     if (!clones.isAlone) return;
-    const { listenerName } = settings.membership;
-    const advertised = endpointOn(listenerName, this.#self);
-    if (replica.kraftVersion === 0 || isSameAddress(advertised, endpointOn(listenerName, listed)))
-      return;
+    if (replica.kraftVersion === 0 || hasSameEndpoints(listed, this.#self)) return;
     this.#send("updateRaftVoter", {
       ...this.#identity(),
       currentLeaderEpoch: replica.epoch,

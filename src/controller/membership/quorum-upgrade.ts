@@ -18,7 +18,12 @@ export function identifyStaticVoters(
     onResult(`${apachePeers.description}. Upgrade it before or after their replacement.`);
     return;
   }
-  const listed = replica.voters();
+  // The followers fetch from the address that the leader has announced.
+  const listed = replica
+    .voters()
+    .map((one) =>
+      one.id === settings.controllerId ? { ...one, endpoints: replica.ownEndpoints } : one,
+    );
   const identified = new Map<number, Voter>();
   let pendingCount = listed.length;
   for (const voter of listed) {
@@ -36,7 +41,7 @@ export function identifyStaticVoters(
 }
 
 /**
- * The address in controller.quorum.voters stays, because the quorum is known to work with it. A voter that advertises another
+ * The known address stays, because the quorum is known to work with it. A voter that advertises another
  * one reports that afterwards. Brokers may use any of the further listeners.
  */
 function withIdentity(voter: Voter, { directoryId, endpoints }: Identity): Voter {

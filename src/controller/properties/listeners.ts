@@ -1,6 +1,6 @@
 /** The listeners of a controller, with the rules, defaults and messages of Kafka's KafkaConfig. */
 
-import { parseIpv4, parseIpv6 } from "../../base/ip-address.ts";
+import { canonicalIp, parseIpv4, parseIpv6 } from "../../base/ip-address.ts";
 import { listItems, trimJava } from "../../state/java/java-text.ts";
 
 export type Properties = ReadonlyMap<string, string>;
@@ -90,8 +90,14 @@ export function controllerListenerNames(properties: Properties): string[] {
   return [...new Set(entriesOf(properties.get(NAMES)?.toUpperCase() ?? ""))];
 }
 
-/** Throws a RangeError for listeners with which an Apache controller does not start. */
-export function controllerListeners(properties: Properties): ControllerListeners {
+/**
+ * Throws a RangeError for listeners with which an Apache controller does not start. `voter` is the address of this controller in
+ * controller.quorum.voters. The first listener advertises it by default if it listens on all interfaces (KAFKA-20380).
+ */
+export function controllerListeners(
+  properties: Properties,
+  voter?: Pick<Listener, "host" | "port">,
+): ControllerListeners {
   const names = controllerListenerNames(properties);
   const text = properties.get("listeners") ?? "PLAINTEXT://:9092";
   const protocols = securityProtocols(properties, names, text);
@@ -123,10 +129,16 @@ export function controllerListeners(properties: Properties): ControllerListeners
   const advertise = (listener: Listener): Listener =>
     advertised.find(({ name }) => name === listener.name) ??
     (listener.host === ANY_ADDRESS ? { ...listener, host: "" } : listener);
+  const usesVoterAddress = voter !== undefined && isWildcard(first.host) && !isWildcard(voter.host);
+  const reachable = usesVoterAddress ? { ...first, host: voter.host, port: voter.port } : first;
   return {
     listeners: [first, ...others],
-    advertisedListeners: [advertise(first), ...others.map(advertise)],
+    advertisedListeners: [advertise(reachable), ...others.map(advertise)],
   };
+}
+
+function isWildcard(host: string): boolean {
+  return host === "" || host === ANY_ADDRESS || canonicalIp(host) === canonicalIp("::");
 }
 
 function securityProtocols(

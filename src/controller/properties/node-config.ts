@@ -75,7 +75,10 @@ export function nodeConfig(properties: Properties): NodeConfig {
   }
   return {
     nodeId,
-    ...controllerListeners(properties),
+    ...controllerListeners(
+      properties,
+      voters.find(({ id }) => id === nodeId),
+    ),
     logDirs,
     metadataLogDir: trimJava(properties.get("metadata.log.dir") ?? "") || logDirs[0],
     voters,

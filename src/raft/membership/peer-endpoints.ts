@@ -9,6 +9,17 @@ export function isSameAddress(a: Address | undefined, b: Address | undefined): b
   return a?.host.toLowerCase() === b?.host.toLowerCase() && a?.port === b?.port;
 }
 
+/** Whether both have the same listeners at the same addresses, in any order. */
+export function hasSameEndpoints(
+  a: Pick<Voter, "endpoints">,
+  b: Pick<Voter, "endpoints">,
+): boolean {
+  return (
+    a.endpoints.length === b.endpoints.length &&
+    b.endpoints.every((endpoint) => isSameAddress(endpoint, endpointOn(endpoint.name, a)))
+  );
+}
+
 /** The node id of a bootstrap server is unknown. As in Kafka, the servers get the ids from this one downwards. */
 export const FIRST_BOOTSTRAP_ID = -2;
 const MAX_BOOTSTRAP_SERVERS = 64;
@@ -78,6 +89,7 @@ export class PeerEndpoints {
     const voter = voters.find((candidate) => candidate.id === id);
     const leader = this.#leader?.id === id ? this.#leader : undefined;
     const announced = endpointOn(name, leader);
-    return (leader?.epoch === epoch ? announced : endpointOn(name, voter)) ?? announced ?? null;
+    const listed = endpointOn(name, voter);
+    return (leader?.epoch === epoch ? (announced ?? listed) : (listed ?? announced)) ?? null;
   }
 }

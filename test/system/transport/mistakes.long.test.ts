@@ -51,7 +51,7 @@ test("a controller at another address than the quorum knows is reported by itsel
   );
   expect(second.events("configuration-warning")).toMatchObject([
     {
-      reason: `advertised.listeners has the address ${moved}, but brokers and other controllers reach voter 2 at ${second.address}, its address in controller.quorum.voters.`,
+      reason: `Voter 2 advertises ${moved}, but has the address ${second.address} in controller.quorum.voters. Brokers and other controllers use both. If they cannot reach one, correct that property or advertised.listeners.`,
     },
   ]);
   await expectOneLine(quorum, "unreachable", `connect ECONNREFUSED ${second.address}`);

@@ -38,6 +38,8 @@ import { withinWorkLimit } from "./work-limit.ts";
 export interface RequestContext extends Turn {
   readonly api: ApiName;
   readonly version: number;
+  /** The listener whose endpoints the response contains: that of the request, or else that of the voters. */
+  readonly listenerName: string;
   /** Only for a change with an idempotency key. */
   readonly responseRecords?: ResponseRecords | undefined;
   /** The further parts of a large request of a broker. The request itself is the first part. */

@@ -11,11 +11,11 @@ import { consensus, type Handlers, localRead, mutation } from "./handler.ts";
 const describeQuorum = consensus("describeQuorum");
 
 const describeClusterNow = localRead<"describeCluster">(
-  (view, request, { version, caller }, { settings, replica }) =>
+  (view, request, { version, caller, listenerName }, { settings, replica }) =>
     describeCluster(request, version, view, {
       clusterId: settings.document.clusterId,
       leaderId: replica.leaderId,
-      listenerName: settings.membership.listenerName,
+      listenerName,
       authorizedOperations: () => clusterOperations(caller),
     }),
 );

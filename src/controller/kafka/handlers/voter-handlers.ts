@@ -15,6 +15,7 @@ import { clipped } from "../../quorum/event-lines.ts";
 import { isHosted } from "../../quorum/hosted-quorum.ts";
 import { refuseAsNotController } from "../../quorum/not-controller.ts";
 import type { Responder } from "../../quorum/responder.ts";
+import { leaderEndpointOn } from "../leader-endpoint.ts";
 import { causeOf, type HandlerParts, type Handlers, type RequestContext } from "./handler.ts";
 
 interface ChangeRequest {
@@ -47,7 +48,7 @@ function handleUpdate(
   const { replica } = parts;
   const finish = (errorCode: number): void => {
     const { leaderId, epoch: leaderEpoch } = replica;
-    const { host = "", port = 0 } = replica.endpointOf(leaderId) ?? {};
+    const { host = "", port = 0 } = leaderEndpointOn(parts, context.listenerName, leaderId) ?? {};
     // An Apache controller exits on INVALID_REQUEST, and retries after these two.
     const retried: Record<number, number> = {
       [ErrorCode.INVALID_REQUEST]: ErrorCode.REQUEST_TIMED_OUT,

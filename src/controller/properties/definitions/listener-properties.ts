@@ -18,15 +18,15 @@ export const NODE_PROPERTIES = {
   },
   "controller.listener.names": {
     byDefault: null,
-    doc: "Required: the names of all `listeners`. Voters reach each other on the first one.",
+    doc: "Required: the names of all `listeners`. A controller calls the others on the first one, and accepts requests on all. A response has the endpoints of the listener of its request.",
   },
   listeners: {
     byDefault: null,
-    doc: "Required: `<name>://<host>:<port>`, separated by commas. An empty host means all interfaces.",
+    doc: "Required: `<name>://<host>:<port>`, separated by commas. An empty host and `0.0.0.0` mean all interfaces, with IPv4 and IPv6. Port 0 means a free port.",
   },
   "advertised.listeners": {
     byDefault: null,
-    doc: "Where the others reach this controller, if not at `listeners`. An empty host means the name of the machine. A voter of a dynamic quorum [moves](../operating/voters.md#change-an-address) to it; a static one keeps its address in `controller.quorum.voters`.",
+    doc: "Where the others reach this controller, if not at `listeners`. An empty host means the fully qualified name of the machine, and port 0 the port of the listener. If the first listener is on all interfaces, its default is the address in `controller.quorum.voters`. A voter of a dynamic quorum [moves](../operating/voters.md#change-an-address) to its advertised address; a static one announces it while it leads.",
   },
   "listener.security.protocol.map": {
     byDefault: null,

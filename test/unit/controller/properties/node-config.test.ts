@@ -77,6 +77,20 @@ test.each([
   expect(configWith(lines)).toMatchObject(expected);
 });
 
+test.each([
+  ["listeners=CONTROLLER://:1", ["voter:9"]],
+  ["listeners=CONTROLLER://0.0.0.0:1", ["voter:9"]],
+  ["listeners=CONTROLLER://[::]:1", ["voter:9"]],
+  ["listeners=CONTROLLER://own:1", ["own:1"]],
+  ["advertised.listeners=CONTROLLER://other:2", ["other:2"]],
+  ["advertised.listeners=CONTROLLER://:2", [":2"]],
+  ["listeners=A://:1,B://:2\ncontroller.listener.names=B,A", ["voter:9", ":1"]],
+  ["controller.quorum.voters=0@0.0.0.0:9", [":9093"]],
+])("KAFKA-20380: a static voter with %j advertises %j", (lines, expected) => {
+  const { advertisedListeners } = configWith(`controller.quorum.voters=0@voter:9,1@b:8\n${lines}`);
+  expect(advertisedListeners.map(({ host, port }) => `${host}:${port}`)).toEqual(expected);
+});
+
 test("broker.id is a synonym of node.id", () => {
   const file = FILE.replace("node.id=0", "");
   expect(configWith("broker.id=7", file).nodeId).toBe(7);
