@@ -11,6 +11,7 @@ import type {
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { faultSentence, faultsOfMetrics } from "../../src/client/sentences/faults.ts";
 import { copyText } from "../../src/client/sentences/follower.ts";
+import { withholdSentences } from "../../src/client/sentences/withheld-votes.ts";
 import { brokerState } from "../../src/client/sentences/words.ts";
 import { type Moment, resolveMoment, timeText } from "./moment.ts";
 import { listOutput, type Output } from "./output.ts";
@@ -95,12 +96,13 @@ function statusWithoutLeader(members: KafkaQuorumMemberList): Status {
       : [id, state.role, state.leader_epoch, state.log_end_offset],
   );
   const summary = `No active controller. Responding: ${responding} of ${data.length} controllers. An election needs ${majority}.`;
+  const reasons = [...withholdSentences(members), ...memberProblems(members)];
   const lines = [
     summary,
     ...paragraph(tableLines(["CONTROLLER", "ROLE", "EPOCH", "LOG END"], rows)),
-    ...paragraph(memberProblems(members)),
+    ...paragraph(reasons),
   ];
-  const problems = [summary, ...memberProblems(members)];
+  const problems = [summary, ...reasons];
   return { health: "unavailable", problems, responses: { members }, lines };
 }
 

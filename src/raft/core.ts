@@ -177,13 +177,6 @@ export class Core {
       this.eligibility.waitAsSoleVoter(this.nowMs + soleStartWaitMs);
   }
 
-  /** Whether this replica may become a candidate or the leader. Otherwise its pre-votes only look for a leader. */
-  get mayStand(): boolean {
-    // A candidate has ended the previous epoch already. It leads and hands over, which takes less time than another election.
-    const isCandidate = this.quorumState.role.kind === "candidate";
-    return this.eligibility.mayStand && (isCandidate || this.clock.mayStand(this.nowMs));
-  }
-
   /** The end of the records that this replica knows to be committed, also from before its start. */
   get committedEndOffset(): number {
     const { highWatermark, log, snapshots } = this;

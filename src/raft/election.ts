@@ -12,13 +12,14 @@ import type { Candidate, Prospective } from "./quorum-state.ts";
 import { compareEnds, type EpochEnd, endOf } from "./storage/raft-log.ts";
 import { drawElectionBackoffMs } from "./timeouts/timing.ts";
 import { becomeFollower, becomeUnattached, learnEpoch, startElection } from "./transitions.ts";
+import { mayStand } from "./vote-rules.ts";
 
 /** Enters the initial role, which follows from the stored election. */
 export function enterInitialRole(core: Core): void {
   const { quorumState, log, self } = core;
   const hasLedThisEpoch = quorumState.leaderId === self.id && quorumState.epoch >= log.lastEpoch;
   // A first voter that fetches its log again knows no peers yet, but cannot begin the next epoch as a sole voter does.
-  if (hasLedThisEpoch && (core.peers.length > 0 || !core.mayStand)) {
+  if (hasLedThisEpoch && (core.peers.length > 0 || !mayStand(core))) {
     const electionDeadlineMs = core.electionDeadlineMs();
     quorumState.transitionToResigned("started", { electionDeadlineMs });
     return;
@@ -42,7 +43,7 @@ export function enterInitialRole(core: Core): void {
 
 /** Takes one step of an election. The caller repeats it while the role changes. */
 export function driveElection(core: Core, role: Prospective | Candidate): void {
-  if (role.ballot.granted.size + 1 >= core.majority && core.mayStand) win(core, role);
+  if (role.ballot.granted.size + 1 >= core.majority && mayStand(core)) win(core, role);
   else if (role.kind === "prospective") driveProspective(core, role);
   else driveCandidate(core, role);
 }

@@ -1,6 +1,6 @@
 /**
- * The limits on a voter that Raft does not need, because it assumes that storage never loses a write and that every record
- * can be applied. Each limit only withholds a vote, a candidacy or an acknowledgement, which cannot violate Raft's guarantees.
+ * What a voter knows beyond Raft's state: the waits after its start, and a batch that it has rejected. `vote-rules.ts` decides
+ * about votes from these facts.
  */
 
 import { majorityOf } from "./progress/high-watermark.ts";
@@ -99,18 +99,9 @@ export class Eligibility {
     return this.#quorumState.epoch > this.#reportedEpoch;
   }
 
-  get mayStand(): boolean {
-    if (this.#quorumState.role.kind === "candidate" && !this.isVoteUnused) return false;
-    return this.#log.applyFailure == null && this.mayVoteFor(endOf(this.#log));
-  }
-
-  /** Whether a candidate whose log ends at `end` has every record that this voter may have acknowledged, and none that it rejects. */
-  mayVoteFor(end: EpochEnd): boolean {
-    const { rejection } = this;
-    const wait = this.#startWait;
-    if (this.waitsAsSoleVoter || (wait !== null && wait.unheard.size > 0)) return false;
-    if (rejection?.batchEpoch === end.epoch && end.endOffset > rejection.baseOffset) return false;
-    return compareEnds(end, later(this.logEnd, wait?.longest ?? null)) >= 0;
+  /** The end of the longest log that this voter has heard of since its start; null once that no longer limits its vote. */
+  get longestReportedLog(): EpochEnd | null {
+    return this.#startWait?.longest ?? null;
   }
 
   /** Whether this replica rejects a batch of its current leader. */

@@ -11,6 +11,7 @@ import { checkLeaderSoon } from "./leader-check.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";
 import type { EpochEnd } from "./storage/raft-log.ts";
 import { becomeUnattached, grantVote, startElection } from "./transitions.ts";
+import { mayStand, raftAllowsVote, withholdReason } from "./vote-rules.ts";
 
 type VotePartition = VoteRequest["topics"][number]["partitions"][number];
 
@@ -72,7 +73,7 @@ function tryGrantToApache(core: Core, partition: VotePartition): boolean {
   if (tryGrantVote(core, partition)) return true;
   // A candidate without pre-votes begins the next epoch before the election timeout of this voter ends, again and again.
   const isUndecided = quorumState.role.kind === "unattached" && quorumState.votedId === -1;
-  if (!partition.preVote && isUndecided && core.isVoter && core.mayStand)
+  if (!partition.preVote && isUndecided && core.isVoter && mayStand(core))
     startElection(core, { atOnce: true, cause: "higher-epoch" });
   return false;
 }
@@ -81,9 +82,11 @@ function tryGrantVote(core: Core, partition: VotePartition): boolean {
   const { role } = core.quorumState;
   const candidate = { id: partition.replicaId, directoryId: partition.replicaDirectoryId };
   const position = positionOf(partition);
-  const isUpToDate = core.eligibility.mayVoteFor(position);
+  const candidacy = { logEnd: position, isPreVote: partition.preVote, isOwn: false };
+  const isAllowed = raftAllowsVote(core, candidacy) && withholdReason(core, candidacy) === null;
   if (partition.preVote) {
-    if (role.kind === "leader" || !isUpToDate) return false;
+    if (!isAllowed) return false;
+    // A pre-vote must not unseat a leader that responds (KIP-996).
     if (role.kind === "follower" && role.hasReachedLeader && !core.eligibility.rejectsLeader) {
       checkLeaderSoon(core, role);
       return false;
@@ -92,11 +95,8 @@ function tryGrantVote(core: Core, partition: VotePartition): boolean {
     return true;
   }
   if (role.kind !== "unattached" && role.kind !== "prospective") return false;
-  if (core.quorumState.votedId !== -1) {
-    if (!core.quorumState.hasVotedFor(candidate)) return false;
-  } else if (core.quorumState.leaderId !== -1 || !isUpToDate || !core.eligibility.isVoteUnused) {
-    return false;
-  }
+  // A candidate repeats its request if the response was lost.
+  if (!isAllowed && !core.quorumState.hasVotedFor(candidate)) return false;
   grantVote(core, candidate);
   return true;
 }

@@ -36,6 +36,7 @@ import {
 } from "./read-barrier.ts";
 import type { LeaderChange, RoleCause, RoleChange } from "./role-history.ts";
 import type { EpochEnd } from "./storage/raft-log.ts";
+import { ownCandidacy, type WithholdReason, withholdReason } from "./vote-rules.ts";
 import {
   changeVoters,
   hasCommittedVoters,
@@ -121,6 +122,12 @@ export class Replica {
   /** The voters for whose `onVoterPosition` this replica waits after its start. */
   get unheardVoters(): readonly number[] {
     return this.#core.eligibility.unheardVoters;
+  }
+
+  /** Why this voter would not vote for itself now; null if it would, and for a leader or an observer. */
+  get withholdReason(): WithholdReason | null {
+    if (this.isLeader || !this.isVoter) return null;
+    return withholdReason(this.#core, ownCandidacy(this.#core));
   }
 
   /** True during `soleStartWaitMs`. */

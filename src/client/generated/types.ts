@@ -318,6 +318,11 @@ export interface KafkaQuorumMemberList {
       readonly high_watermark: number;
       readonly log_end_offset: number;
       readonly log_end_epoch: number;
+      /**
+       * Why the voter withholds its candidacy or its vote, for example start-wait. Absent when it
+       * does not.
+       */
+      readonly withhold_reason?: string | undefined;
     } | null;
     /** The current faults. */
     readonly faults: readonly ControllerFault[];

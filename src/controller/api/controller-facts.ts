@@ -17,6 +17,8 @@ export interface MemberState {
   readonly highWatermark: number;
   readonly logEndOffset: number;
   readonly logEndEpoch: number;
+  /** `Replica.withholdReason`; absent without one. */
+  readonly withholdReason?: string;
 }
 
 /** The role of a controller that has closed its damaged storage. It belongs to a cluster, also without a format document. */

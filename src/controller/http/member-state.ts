@@ -24,7 +24,7 @@ export interface MemberParts {
 /** The reply has the state also for a refused caller: the gateway follows the controller with the newest log. */
 export function memberState(parts: MemberParts, caller: Caller | ApiRefusal): ApiReply {
   const { replica, metadata } = parts;
-  const { role, leaderId, epoch, votedId } = replica;
+  const { role, leaderId, epoch, votedId, withholdReason } = replica;
   const { controllerId, document } = parts.settings;
   // A follower cannot ask the voters. It lists itself, with the end of what it can serve.
   const highWatermark = document.isFollower ? metadata.committedEndOffset : replica.highWatermark;
@@ -33,7 +33,16 @@ export function memberState(parts: MemberParts, caller: Caller | ApiRefusal): Ap
     caller instanceof ApiRefusal ? caller : denialWithoutLeader(parts, caller, Operation.DESCRIBE);
   return {
     kind: "member",
-    state: { role, leaderId, epoch, votedId, highWatermark, logEndOffset, logEndEpoch },
+    state: {
+      role,
+      leaderId,
+      epoch,
+      votedId,
+      highWatermark,
+      logEndOffset,
+      logEndEpoch,
+      ...(withholdReason && { withholdReason }),
+    },
     voterIds: document.isFollower ? [controllerId] : replica.voters().map(({ id }) => id),
     isRebuilding: metadata.log.isRebuilding || replica.isRefetching,
     refusal: refusal?.reply ?? null,

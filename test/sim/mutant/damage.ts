@@ -125,9 +125,9 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
     ),
     patches: [
       {
-        file: "src/raft/eligibility.ts",
-        find: "compareEnds(end, later(this.logEnd,",
-        replace: "compareEnds(end, later(endOf(this.#log),",
+        file: "src/raft/vote-rules.ts",
+        find: 'if (endsBefore(quorumState.floor)) return "records-missing";',
+        replace: "",
       },
     ],
   },

@@ -33,9 +33,9 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
     description: "a voter that has voted grants its vote to another candidate of the same epoch",
     patches: [
       {
-        file: "src/raft/on-vote.ts",
-        find: "if (!core.quorumState.hasVotedFor(candidate)) return false;",
-        replace: "",
+        file: "src/raft/vote-rules.ts",
+        find: "return quorumState.votedId === -1 && quorumState.leaderId === -1;",
+        replace: "return quorumState.leaderId === -1;",
       },
       {
         file: "src/raft/quorum-state.ts",
@@ -51,8 +51,8 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/raft/on-vote.ts",
-        find: "core.eligibility.mayVoteFor(position);",
-        replace: "true;",
+        find: "const candidacy = { logEnd: position,",
+        replace: "const candidacy = { logEnd: { epoch: 2 ** 31, endOffset: 0 },",
       },
     ],
   },
@@ -78,7 +78,7 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/raft/election.ts",
-        find: "if (hasLedThisEpoch && (core.peers.length > 0 || !core.mayStand)) {",
+        find: "if (hasLedThisEpoch && (core.peers.length > 0 || !mayStand(core))) {",
         replace: "if (hasLedThisEpoch && core.peers.length > 99) {",
       },
       {

@@ -148,3 +148,17 @@ test("a leader that answers reads but commits no changes makes the quorum unavai
       : call();
   expect(await status()).toEqual(["unavailable", "Changes cannot be committed: a reason."]);
 });
+
+test("the status without a leader names why a voter is no candidate, until that reason ends", async () => {
+  const gateway = LiveGateway.formatted();
+  const { leader, first, second, status } = connect(gateway);
+  expect(await status()).toEqual(["healthy"]);
+  for (const id of [leader, first, second]) gateway.kill(id);
+  gateway.revive(first);
+  const reasons = async () => (await status()).filter((line) => line.includes("no candidate"));
+  expect(await reasons()).toEqual([
+    `Controller ${first} is no candidate: start-wait. It does not vote until all voters have reported their logs, or quorate.start.wait.ms has passed.`,
+  ]);
+  gateway.cluster.run(6000);
+  expect(await reasons()).toEqual([]);
+});

@@ -128,6 +128,7 @@ const members = route({
         high_watermark: state.highWatermark,
         log_end_offset: state.logEndOffset,
         log_end_epoch: state.logEndEpoch,
+        ...(state.withholdReason && { withhold_reason: state.withholdReason }),
       },
       faults: faults.map(({ name, detail, sinceMs }) => ({ name, detail, since_ms: sinceMs })),
     }));

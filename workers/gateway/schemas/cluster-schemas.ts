@@ -119,6 +119,14 @@ const memberState = v.strictObject({
   high_watermark: v.pipe(int, v.description("-1 when unknown.")),
   log_end_offset: count,
   log_end_epoch: int,
+  withhold_reason: v.optional(
+    v.pipe(
+      v.string(),
+      v.description(
+        "Why the voter withholds its candidacy or its vote, for example start-wait. Absent when it does not.",
+      ),
+    ),
+  ),
 });
 const ControllerFault = v.strictObject({
   name: v.picklist(FAULT_NAMES),
