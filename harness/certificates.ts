@@ -12,7 +12,7 @@ export interface CertificateOptions {
   /** 0 for a certificate that has expired. Default: 30. */
   readonly days?: number;
   /** Default: "ec", which is much faster to create. */
-  readonly keyType?: "ec" | "rsa";
+  readonly keyType?: keyof typeof NEW_KEY;
   /** In the form of openssl, such as "extendedKeyUsage=clientAuth". */
   readonly extensions?: readonly string[];
 }
@@ -28,6 +28,7 @@ export interface Certificate {
 
 const NEW_KEY = {
   ec: ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256"],
+  ed25519: ["-newkey", "ed25519"],
   rsa: ["-newkey", "rsa:2048"],
 };
 

@@ -65,9 +65,14 @@ export function readControllerFile(
   path: string,
   overrides: readonly string[] = [],
 ): ControllerFile {
-  const given = resolveConfigProviders(
+  return controllerFileOf(
     new Map([...parseProperties(readText(path)), ...overrides.map(parseOverride)]),
   );
+}
+
+/** Like `readControllerFile`, for the properties as they are written. */
+export function controllerFileOf(written: ReadonlyMap<string, string>): ControllerFile {
+  const given = resolveConfigProviders(written);
   const secret = secretFromEnvironment("DELEGATION_TOKEN_SECRET_KEY");
   if (secret !== undefined) given.set(DELEGATION_SECRET_PROPERTY, secret);
   const { httpListener, advertisedListeners } = nodeConfig(given);

@@ -5,7 +5,6 @@ import { dirname, join } from "node:path";
 import { builtWorker } from "#worker";
 import type { FormatDocument } from "../../src/controller/api/format-document.ts";
 import { membershipOf } from "../../src/controller/quorum/membership.ts";
-import { checkAddress } from "../network/front/acceptor.ts";
 import { type WriteLine, writeEvent } from "../output/write-event.ts";
 import { killLeftProcesses, lockDataFolder } from "../storage/data/data-lock.ts";
 import {
@@ -133,16 +132,13 @@ async function readSetup(
   const certificates = await openCertificates(file, writeLine);
   if (adopt && hasApacheLog(directory) && !isMetadataDirectory(directory)) {
     requireNodeSqlite();
-    // Apache has used the other listeners.
-    await checkAddress({ ...file.node.httpListener, listener: "quorate.http.listener" }).catch(
-      ({ message }: Error) => {
-        throw new Error(
-          `${message} Set another address in the properties, or stop the program that uses it, such as \`quorate follow\`. Nothing was changed.`,
-        );
-      },
-    );
     const { adoptDirectory } = await import("../transfer/adopt/adopt.ts");
-    writeEvent(writeLine, "directory-adopted", await adoptDirectory(file));
+    const { checkStart } = await import("../transfer/adopt/start-check.ts");
+    const adopted = await adoptDirectory(file, async (peers) => {
+      for (const reason of await checkStart(file, certificates, peers))
+        writeEvent(writeLine, "configuration-warning", { reason });
+    });
+    writeEvent(writeLine, "directory-adopted", adopted);
     if (!file.config.httpAuthenticationRequired && !file.needsLocalToken)
       writeEvent(writeLine, "configuration-warning", { reason: OPEN_API });
   }

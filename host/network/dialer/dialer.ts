@@ -15,7 +15,7 @@ import { encodeHeader } from "../../../workers/bindings/stream-header.ts";
 import { withPrivateUmask } from "../../storage/secrets/private-files.ts";
 import { readHeader } from "../front/read-header.ts";
 import type { ListenerTls } from "../tls/listener-tls.ts";
-import { tlsFailure } from "../tls/tls-failures.ts";
+import { certificateFailure, tlsFailure } from "../tls/tls-failures.ts";
 import { handshake } from "./handshake.ts";
 import { sharedLookup } from "./shared-lookup.ts";
 
@@ -124,7 +124,7 @@ async function setUp(
     }
     return [peer, { kind: "connected", ...(await handshake(peer, login)) }];
   } catch (error) {
-    const { cause, message } = failureOf(error, peer, isConnected);
+    const { cause, message } = failureOf(error, peer, isConnected, tls);
     return [peer, { kind: "failed", cause, detail: message }];
   } finally {
     clearTimeout(setupTimer);
@@ -132,16 +132,25 @@ async function setUp(
   }
 }
 
-function failureOf(error: unknown, peer: Socket, isConnected: boolean): PeerFailure {
+function failureOf(
+  error: unknown,
+  peer: Socket,
+  isConnected: boolean,
+  tls: ListenerTls | null,
+): PeerFailure {
   if (error instanceof PeerFailure) return error;
   // A name with several addresses fails with one error for each.
   const first = error instanceof AggregateError ? error.errors[0] : error;
   const { code = "", message } = first as Error & { code?: string };
   if (!isConnected) return new PeerFailure("unreachable", message);
+  if (peer instanceof TLSSocket && peer.authorizationError)
+    return new PeerFailure(
+      "untrusted-certificate",
+      certificateFailure(peer, tls?.content("truststore")),
+    );
   const reason = tlsFailure(first);
   if (reason !== null) {
-    const isUntrusted =
-      (peer instanceof TLSSocket && peer.authorizationError) || CERTIFICATE_ALERT.test(code);
+    const isUntrusted = CERTIFICATE_ALERT.test(code);
     return new PeerFailure(isUntrusted ? "untrusted-certificate" : "handshake-failed", reason);
   }
   const certificate =

@@ -109,7 +109,7 @@ export class Acceptor {
   acceptTls(server: TlsServer, tls: ListenerTls): void {
     tls.onReloaded(() => server.setSecureContext(tls.serverOptions()));
     this.#limitHandshakes(server);
-    this.#reportFailedHandshakes(server);
+    this.#reportFailedHandshakes(server, tls);
     server.on("secureConnection", (socket) => {
       this.#track(socket);
       const host = hostOf(socket);
@@ -152,12 +152,14 @@ export class Acceptor {
     });
   }
 
-  #reportFailedHandshakes(server: TlsServer): void {
+  #reportFailedHandshakes(server: TlsServer, tls: ListenerTls): void {
     // Node reports an invalid certificate after closing the socket, which then has no address. This is the only earlier event with the socket.
     const hosts = new WeakMap<TLSSocket, string | null>();
     server.on("keylog", (_secret, socket) => hosts.set(socket, hostOf(socket)));
     server.prependListener("tlsClientError", (error, socket) => {
-      const reason = socket.authorizationError ? certificateFailure(socket) : tlsFailure(error);
+      const reason = socket.authorizationError
+        ? certificateFailure(socket, tls.content("truststore"))
+        : tlsFailure(error);
       // A check of the port closes its connection before any key is agreed, and is not reported.
       if (reason !== null || hosts.has(socket))
         this.#report(hosts.get(socket) ?? hostOf(socket), reason ?? CLOSED);
@@ -188,11 +190,18 @@ function endsOf({ remoteAddress, remotePort, localAddress }: Socket): string {
 
 type ListenerAddress = Pick<FrontOptions, "listener" | "host" | "port">;
 
-/** Throws the error with which the listener would fail to open now. */
-export async function checkAddress(address: ListenerAddress): Promise<void> {
-  const server = createServer((socket) => socket.destroy());
-  await listen(server, address);
-  await new Promise((resolve) => server.close(resolve));
+/** Throws the error with which the listeners would fail to open now. Its `cause` is the code of the system. */
+export async function checkAddresses(addresses: readonly ListenerAddress[]): Promise<void> {
+  const servers: Server[] = [];
+  try {
+    for (const address of addresses) {
+      const server = createServer((socket) => socket.destroy());
+      await listen(server, address);
+      servers.push(server);
+    }
+  } finally {
+    for (const server of servers) await new Promise((resolve) => server.close(resolve));
+  }
 }
 
 function listen(server: Server, address: ListenerAddress): Promise<void> {
@@ -218,5 +227,7 @@ function listenError(
   error: NodeJS.ErrnoException,
 ): Error {
   const reason = LISTEN_ERRORS[error.code ?? ""] ?? error.message;
-  return new Error(`Cannot open the listener ${listener} at ${host}:${port}: ${reason}.`);
+  return new Error(`Cannot open the listener ${listener} at ${host}:${port}: ${reason}.`, {
+    cause: error.code,
+  });
 }

@@ -1,4 +1,4 @@
-// Reads the subject of a certificate (RFC 5280, section 4.1) as it is encoded, which Node does not reveal. All functions throw for malformed input.
+// Reads the parts of a certificate (RFC 5280, section 4.1) that Node does not reveal. All functions throw for malformed input.
 
 export interface Element {
   readonly tag: number;
@@ -8,16 +8,36 @@ export interface Element {
 }
 
 const VERSION_TAG = 0xa0;
+const EXTENSIONS_TAG = 0xa3;
 const LONG_TAG = 0x1f;
 const NOT_DER = "it is not encoded in DER";
 
 export function subjectOf(certificate: Buffer): Element {
-  const [signed] = children(elementsOf(certificate)[0]);
+  const [signed] = fieldsOf(certificate);
   const fields = children(signed);
   // The serial number, the algorithm, the issuer and the validity come first.
   const subject = fields[fields[0]?.tag === VERSION_TAG ? 5 : 4];
   if (subject === undefined) throw new Error("it is incomplete");
   return subject;
+}
+
+/** The encoded OID, in hexadecimal. */
+export function signatureAlgorithmOf(certificate: Buffer): string {
+  const [oid] = children(fieldsOf(certificate)[1]);
+  return oid?.content.toString("hex") ?? "";
+}
+
+/** The value of the extension with an encoded OID in hexadecimal; null if the certificate lacks it. */
+export function extensionOf(certificate: Buffer, oid: string): Buffer | null {
+  const [signed] = fieldsOf(certificate);
+  const list = children(signed).find(({ tag }) => tag === EXTENSIONS_TAG);
+  const extensions = list === undefined ? [] : fieldsOf(list.content).map(children);
+  return extensions.find(([id]) => id?.content.toString("hex") === oid)?.at(-1)?.content ?? null;
+}
+
+/** The elements of an encoded SEQUENCE. */
+export function fieldsOf(sequence: Buffer): Element[] {
+  return children(elementsOf(sequence)[0]);
 }
 
 /** For `X509Certificate`. Given DER, it first searches the bytes for a certificate in PEM, and takes that one instead. */

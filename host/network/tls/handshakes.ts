@@ -1,16 +1,20 @@
 // What Quorate checks after OpenSSL has verified the chain of a peer: the principal of a client, and the identity of a server.
 
 import { X509Certificate } from "node:crypto";
-import { isIP, type Socket } from "node:net";
+import { isIP } from "node:net";
+import type { Duplex } from "node:stream";
 import { connect, type PeerCertificate, type SecureContext, type TLSSocket } from "node:tls";
 import { PeerFailure } from "../../../workers/bindings/dial.ts";
 import { pemOf } from "./der.ts";
 import type { PrincipalMapping } from "./principal-mapping.ts";
+import type { StoreContent } from "./store-content.ts";
 import { subjectName } from "./subject-name.ts";
 import { certificateFailure } from "./tls-failures.ts";
 import type { ClientAuth } from "./tls-properties.ts";
 
-interface ClientSettings {
+export interface ClientSettings {
+  /** Completes the handshake with a refused server too, so that its certificates can be read. */
+  readonly isTrial?: boolean;
   readonly secureContext: SecureContext;
   /** As the server is advertised. */
   readonly host: string;
@@ -37,16 +41,17 @@ export function clientPrincipal(
   socket: TLSSocket,
   clientAuth: ClientAuth,
   mapping: PrincipalMapping | null,
+  trust: StoreContent | undefined,
 ): string | null {
   if (clientAuth === "none") return null;
   if (socket.authorized) return mapping && principalOf(socket.getPeerCertificate().raw, mapping);
   if (clientAuth === "requested" && String(socket.authorizationError) === NO_CERTIFICATE)
     return null;
-  throw new Error(certificateFailure(socket));
+  throw new Error(certificateFailure(socket, trust));
 }
 
 /** Begins TLS on a connected socket. The result emits "secureConnect" when the server is accepted, or an error. */
-export function clientHandshake(tcp: Socket, settings: ClientSettings): TLSSocket {
+export function clientHandshake(tcp: Duplex, settings: ClientSettings): TLSSocket {
   const { secureContext, host } = settings;
   const checkServerIdentity = (_: string, { raw }: PeerCertificate): PeerFailure | undefined => {
     try {
@@ -59,7 +64,7 @@ export function clientHandshake(tcp: Socket, settings: ClientSettings): TLSSocke
   const socket = connect({
     socket: tcp,
     secureContext,
-    rejectUnauthorized: true,
+    rejectUnauthorized: settings.isTrial !== true,
     checkServerIdentity,
     ...(isIP(host) === 0 && { servername: host }),
   });

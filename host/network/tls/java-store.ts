@@ -2,9 +2,12 @@
 
 import jks from "jks-js";
 import forge from "node-forge";
+import { pemOf } from "./der.ts";
+import { decryptJksKey } from "./legacy-keys.ts";
 import type { StoreEntries, StoreFailure, StoreRequest } from "./store-entries.ts";
 
 const JKS_MAGIC = "feedfeed";
+const CONVERT = "Copy its entries to a new JKS file with keytool -importkeystore";
 const DER_SEQUENCE = 0x30;
 /** The attribute with which keytool marks a trusted certificate. forge drops attributes that have no name. */
 const TRUSTED = "trustedKeyUsage";
@@ -18,14 +21,18 @@ export function readJavaStore(request: StoreRequest): StoreEntries | StoreFailur
     return { failure: "format", detail: "it is neither a JKS nor a PKCS12 file" };
   } catch (error) {
     const { message } = error as Error;
-    if (message === "Cannot recover key") return { failure: "key-password" };
+    if (message.includes("ShroudedKeyBag") && request.keyPassword !== null)
+      return { failure: "format", detail: `its key has a password of its own. ${CONVERT}` };
     if (/password|decrypt/i.test(message)) return { failure: "password" };
-    return { failure: "format", detail: `it is damaged or not supported (${message})` };
+    return { failure: "format", detail: `it is damaged or not supported (${message}). ${CONVERT}` };
   }
 }
 
-function readJks(bytes: Buffer, { isKeyStore, password, keyPassword }: StoreRequest): StoreEntries {
-  const entries = jks.parseJks(bytes, password);
+function readJks(
+  bytes: Buffer,
+  { isKeyStore, password, keyPassword }: StoreRequest,
+): StoreEntries | StoreFailure {
+  const entries = jks.parseJks(bytes, password ?? "");
   if (!isKeyStore) {
     // Java also trusts the certificate of a key, but not its issuers.
     const trusted = entries.flatMap((entry) =>
@@ -33,20 +40,23 @@ function readJks(bytes: Buffer, { isKeyStore, password, keyPassword }: StoreRequ
     );
     return { key: null, certificates: trusted.map(({ value }) => value) };
   }
-  const entry = entries.find((each) => "chain" in each);
+  const [entry, ...further] = entries.filter((each) => "chain" in each);
   if (entry === undefined) return { key: null, certificates: [] };
+  const key = decryptJksKey(entry.protectedPrivateKey, keyPassword ?? password ?? "");
+  if (key === null) return { failure: "key-password" };
   return {
-    key: jks.decrypt(entry.protectedPrivateKey, keyPassword || password),
+    key: pemOf(key, "PRIVATE KEY"),
+    hasFurtherKeys: further.length > 0,
     certificates: entry.chain.map(({ value }) => value),
   };
 }
 
 function readPkcs12(bytes: Buffer, { isKeyStore, password }: StoreRequest): StoreEntries {
-  const { asn1, pki } = forge;
-  const store = forge.pkcs12.pkcs12FromAsn1(asn1.fromDer(bytes.toString("latin1")), password);
+  const { pki } = forge;
+  const store = decryptPkcs12(bytes, password);
   const bags = store.safeContents.flatMap(({ safeBags }) => safeBags);
   const certificates = bags.filter(({ type }) => type === pki.oids.certBag);
-  const keyBag = bags.find(({ type }) => type !== pki.oids.certBag);
+  const [keyBag, ...further] = bags.filter(({ type }) => type !== pki.oids.certBag);
   if (keyBag === undefined) return { key: null, certificates: certificates.map(certificateOf) };
   if (!isKeyStore) {
     const trusted = certificates.filter(
@@ -56,11 +66,29 @@ function readPkcs12(bytes: Buffer, { isKeyStore, password }: StoreRequest): Stor
   }
   // forge decodes RSA keys, and leaves others as they are.
   const key = keyBag.key ? pki.privateKeyToPem(keyBag.key) : pki.privateKeyInfoToPem(keyBag.asn1);
-  return { key, certificates: certificates.map(certificateOf) };
+  return { key, hasFurtherKeys: further.length > 0, certificates: certificates.map(certificateOf) };
 }
 
 /** The same holds for certificates. forge keeps the signed part of a decoded one, so its signature stays valid. */
 function certificateOf({ cert, asn1 }: forge.pkcs12.Bag): Uint8Array {
   const encoded = forge.asn1.toDer(cert ? forge.pki.certificateToAsn1(cert) : asn1);
   return Buffer.from(encoded.getBytes(), "latin1");
+}
+
+function decryptPkcs12(bytes: Buffer, password: string | null): forge.pkcs12.Pkcs12Pfx {
+  const { asn1, pkcs12 } = forge;
+  const store = asn1.fromDer(bytes.toString("latin1"));
+  try {
+    return pkcs12.pkcs12FromAsn1(store, password ?? "");
+  } catch (error) {
+    if (password) throw error;
+    // Without a password Java skips the checksum, which is the third field, and reads what is not encrypted.
+    if (password === null) store.value = store.value.slice(0, 2);
+    try {
+      // Some tools encode the empty password without its terminating zero, as forge does for an absent one.
+      return pkcs12.pkcs12FromAsn1(store);
+    } catch {
+      throw error;
+    }
+  }
 }

@@ -17,10 +17,10 @@ import {
 import type { CertificateExpiry } from "../../../workers/gateway/http/front-headers.ts";
 import { type WriteLine, writeEvent } from "../../output/write-event.ts";
 import { cipherOptions } from "./cipher-options.ts";
-import { clientHandshake, clientPrincipal } from "./handshakes.ts";
+import { type ClientSettings, clientHandshake, clientPrincipal } from "./handshakes.ts";
 import { type PrincipalMapping, principalMapping } from "./principal-mapping.ts";
-import { expiryMs } from "./store-content.ts";
-import { StoreSource } from "./store-source.ts";
+import { expiryMs, type StoreContent } from "./store-content.ts";
+import { type StoreKind, StoreSource } from "./store-source.ts";
 import {
   type ClientAuth,
   propertyError,
@@ -47,35 +47,33 @@ const SECURE_OPTIONS = constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTI
 export class ListenerTls {
   readonly #listener: string;
   readonly #writeLine: WriteLine;
-  readonly #stores: readonly WatchedStore[];
+  readonly #stores: WatchedStore[] = [];
   readonly #ciphers: SecureContextOptions;
-  readonly #clientAuth: ClientAuth;
+  readonly clientAuth: ClientAuth;
   readonly #mapping: PrincipalMapping | null;
   readonly #verifiesHostName: boolean;
   readonly #voterPrincipals: ReadonlyMap<number, string>;
   readonly #reloadListeners: (() => void)[] = [];
-  #clientContext: SecureContext;
+  #clientContext: SecureContext | undefined;
   #timer: NodeJS.Timeout | undefined;
 
   private constructor(
     { listener, protocol, properties: all, writeLine }: ListenerTlsOptions,
     properties: TlsProperties,
-    stores: readonly WatchedStore[],
   ) {
     this.#listener = listener;
     this.#writeLine = writeLine;
-    this.#stores = stores;
     this.#ciphers = cipherOptions(properties, (reason) => this.#warn(reason));
     const rules = properties.get("ssl.principal.mapping.rules");
     this.#mapping = protocol === "SSL" ? principalMapping(rules) : null;
-    this.#clientAuth = properties.clientAuth();
+    this.clientAuth = properties.clientAuth();
     const algorithm = properties.get("ssl.endpoint.identification.algorithm");
     if (!["", "https", "ldaps"].includes(algorithm.value.toLowerCase()))
-      throw propertyError(algorithm, `expected https or an empty value, not ${algorithm.value}`);
+      this.#warn(
+        `${algorithm.name}: ${algorithm.value} counts as https. Only an empty value turns the check of host names off.`,
+      );
     this.#verifiesHostName = algorithm.value !== "";
     this.#voterPrincipals = voterPrincipals(new Map(Object.entries(all)));
-    this.#clientContext = createSecureContext(this.#contextOptions());
-    this.#warnOfPinnedClients();
     const warning = properties.clientAuthWarning();
     if (warning !== null) this.#warn(warning);
   }
@@ -89,9 +87,13 @@ export class ListenerTls {
       const location = properties.get("ssl.keystore.location");
       throw propertyError(location, `the listener ${options.listener} needs a key store`);
     }
-    const stores = keys.isSet ? [await WatchedStore.open(keys)] : [];
-    if (trust.isSet) stores.push(await WatchedStore.open(trust));
-    const tls = new ListenerTls(options, properties, stores);
+    // Before the stores, so that `quorate migrate check` finds invalid properties also without the files.
+    const tls = new ListenerTls(options, properties);
+    for (const source of [keys, trust].filter(({ isSet }) => isSet)) {
+      const store = await WatchedStore.open(source);
+      tls.#stores.push(store);
+      tls.#warnOfContent(store.content);
+    }
     await tls.check();
     tls.#timer = setTimeout(async () => {
       await tls.check();
@@ -104,14 +106,19 @@ export class ListenerTls {
   serverOptions(): TlsOptions {
     return {
       ...this.#contextOptions(),
-      requestCert: this.#clientAuth !== "none",
-      rejectUnauthorized: this.#clientAuth === "required",
+      requestCert: this.clientAuth !== "none",
+      rejectUnauthorized: this.clientAuth === "required",
     };
   }
 
   /** See `clientPrincipal`. */
   principalOf(client: TLSSocket): string | null {
-    return clientPrincipal(client, this.#clientAuth, this.#mapping);
+    return clientPrincipal(client, this.clientAuth, this.#mapping, this.content("truststore"));
+  }
+
+  /** What new connections use; undefined if the store is not set. */
+  content(kind: StoreKind): StoreContent | undefined {
+    return this.#stores.find(({ source }) => source.kind === kind)?.content;
   }
 
   /** Calls `listener` whenever a store has new content. */
@@ -121,15 +128,21 @@ export class ListenerTls {
 
   /** Begins the handshake with a voter that is advertised as `host`. `nodeId` is null for a bootstrap server. See `clientHandshake`. */
   connect(tcp: Socket, host: string, nodeId: number | null): TLSSocket {
+    return clientHandshake(tcp, this.clientSettings(host, nodeId));
+  }
+
+  /** The settings of `connect`, with the current stores. */
+  clientSettings(host: string, nodeId: number | null): ClientSettings {
+    this.#clientContext ??= createSecureContext(this.#contextOptions());
     const mapping = this.#voterPrincipals.size === 0 ? null : this.#mapping;
     const problemOf = (principal: string) =>
       voterPrincipalProblem(this.#voterPrincipals, principal, nodeId);
-    return clientHandshake(tcp, {
+    return {
       secureContext: this.#clientContext,
       host,
       verifiesHostName: this.#verifiesHostName,
       binding: mapping && { mapping, problemOf },
-    });
+    };
   }
 
   expiries(): CertificateExpiry[] {
@@ -146,8 +159,8 @@ export class ListenerTls {
       const change = await store.check();
       if (change?.kind === "failed") this.#warn(change.reason);
       if (change?.kind !== "reloaded") continue;
-      this.#clientContext = createSecureContext(this.#contextOptions());
-      this.#warnOfPinnedClients();
+      this.#clientContext = undefined;
+      this.#warnOfContent(store.content);
       for (const listener of this.#reloadListeners) listener();
       writeEvent(this.#writeLine, "certificates-reloaded", {
         listener: this.#listener,
@@ -168,9 +181,10 @@ export class ListenerTls {
     return { ...stores, ...this.#ciphers, secureOptions: SECURE_OPTIONS };
   }
 
-  #warnOfPinnedClients(): void {
-    if (this.#clientAuth === "none") return;
-    for (const subject of this.#stores.flatMap(({ content }) => content.pinnedSubjects ?? [])) {
+  #warnOfContent({ warnings, pinnedSubjects = [] }: StoreContent): void {
+    for (const warning of warnings) this.#warn(warning);
+    if (this.clientAuth === "none") return;
+    for (const subject of pinnedSubjects) {
       this.#warn(
         `The trust store has the certificate ${subject}, but not its authority. Add the authority if a client uses this certificate.`,
       );

@@ -1,5 +1,6 @@
 // `ssl.principal.mapping.rules` (KIP-371): maps the subject of a client certificate to a user name.
 
+import { javaPattern } from "./java-pattern.ts";
 import { type Property, propertyError } from "./tls-properties.ts";
 
 /** Returns null if no rule matches. */
@@ -7,11 +8,8 @@ export type PrincipalMapping = (subject: string) => string | null;
 
 const PART = String.raw`((?:\\.|[^\\/])*)`;
 const RULE = new RegExp(String.raw`\s*(?:(DEFAULT)|RULE:${PART}/${PART}/([LU]?))?\s*(?:,|$)`, "y");
-/** JavaScript would read these escapes of Java as letters. */
-const JAVA_ESCAPE = /^\\[pPQEAzZGhHRXVaeN]|^\\x\{/;
-const IGNORE_CASE = "(?i)";
 
-/** Throws for a malformed rule, and for a pattern whose meaning in JavaScript would differ from Java's. */
+/** Throws for a malformed rule, and for a pattern that `javaPattern` cannot translate. */
 export function principalMapping(property: Property): PrincipalMapping {
   const rules: PrincipalMapping[] = [];
   const text = property.value;
@@ -31,23 +29,20 @@ export function principalMapping(property: Property): PrincipalMapping {
 }
 
 function compile(pattern: string, property: Property): RegExp {
-  const ignoresCase = pattern.startsWith(IGNORE_CASE);
-  const source = ignoresCase ? pattern.slice(IGNORE_CASE.length) : pattern;
-  const hasJavaEscape = source.match(/\\x\{|\\./g)?.some((text) => JAVA_ESCAPE.test(text));
-  // Java has unions and intersections of classes, and takes a leading bracket as a member.
-  const hasJavaClass = /\[\^?\]|\[[^\]]*(?:\[|&&)/.test(source.replace(/\\./g, "e"));
   try {
-    if (!hasJavaEscape && !hasJavaClass) return new RegExp(source, ignoresCase ? "gi" : "g");
+    return javaPattern(pattern);
   } catch {
-    // Reported below.
+    throw propertyError(
+      property,
+      `${pattern} is invalid, or uses syntax that only Java has. Rewrite it as "Principals" in docs/operating/tls.md describes`,
+    );
   }
-  throw propertyError(property, `${pattern} is invalid, or uses syntax that only Java has`);
 }
 
 /** As in Kafka, the pattern must match the whole subject, and then each of its occurrences is replaced. */
 function rule(pattern: RegExp, replacement: string, letterCase: string): PrincipalMapping {
-  const whole = new RegExp(`^(?:${pattern.source})$`, pattern.ignoreCase ? "i" : "");
-  const groupCount = (new RegExp(`${pattern.source}|`).exec("") as RegExpExecArray).length - 1;
+  const whole = new RegExp(`^(?:${pattern.source})$`, "u");
+  const groupCount = (new RegExp(`${pattern.source}|`, "u").exec("") as RegExpExecArray).length - 1;
   const template = replacementTemplate(replacement, groupCount);
   return (subject) => {
     if (!whole.test(subject)) return null;

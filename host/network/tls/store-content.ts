@@ -5,16 +5,23 @@ import { createSecureContext, type SecureContextOptions } from "node:tls";
 import { pemOf } from "./der.ts";
 import type { StoreEntries } from "./store-entries.ts";
 import type { StoreKind } from "./store-source.ts";
+import { weakAlgorithm } from "./strict-rules.ts";
 import { subjectName } from "./subject-name.ts";
 
 export interface StoreContent {
   readonly options: SecureContextOptions;
+  /** The chain of the key, or the trusted certificates. */
+  readonly certificates: readonly X509Certificate[];
+  /** Sentences about content that Java treats differently. */
+  readonly warnings: readonly string[];
   /** The certificate that expires first among those that matter. */
   readonly expiring: X509Certificate;
   /** The certificate that becomes valid last among those that matter. */
   readonly newest: X509Certificate;
   /** The certificates of a trust store that are no authorities and lack their issuer. `tls.Server` does not accept them from clients. */
   readonly pinnedSubjects?: readonly string[];
+  /** The names that certificates with different keys share in a trust store. */
+  readonly ambiguousSubjects?: readonly string[];
 }
 
 /** The extended key usages serverAuth and clientAuth (RFC 5280, section 4.2.1.12). */
@@ -32,11 +39,25 @@ export function storeContent(kind: StoreKind, entries: StoreEntries, nowMs: numb
   if (entries.key === null) return trustContent(certificates, nowMs);
   const chain = chainOf(entries.key, certificates);
   const options = { key: entries.key, cert: chain.join("") };
-  // OpenSSL refuses, for example, a key that is too short.
-  createSecureContext(options);
+  try {
+    createSecureContext(options);
+  } catch (error) {
+    throw new Error(weakAlgorithm(chain) ?? (error as Error).message);
+  }
+  const warnings = entries.hasFurtherKeys
+    ? [
+        `The key store has several keys, and only that of ${subjectName((chain[0] as X509Certificate).raw)} is used. Keep one key, with a certificate for both servers and clients.`,
+      ]
+    : [];
   // A peer has its own copy of the root, which may be a renewed one.
   const sent = chain.filter((each, index) => index === 0 || each.subject !== each.issuer);
-  return { options, expiring: least(sent, expiryMs), newest: least(sent, (one) => -startMs(one)) };
+  return {
+    options,
+    certificates: chain,
+    warnings,
+    expiring: least(sent, expiryMs),
+    newest: least(sent, (one) => -startMs(one)),
+  };
 }
 
 /** Why the store does not work at this time; null if it does. */
@@ -73,12 +94,27 @@ function trustContent(certificates: readonly X509Certificate[], nowMs: number): 
   const pinnedSubjects = certificates
     .filter(({ ca, issuer }) => !ca && !certificates.some(({ subject }) => subject === issuer))
     .map(({ raw }) => subjectName(raw));
+  const namesakes = current.filter((one) =>
+    current.some((other) => other.subject === one.subject && !hasSameKey(one, other)),
+  );
+  const ambiguousSubjects = [...new Set(namesakes.map(({ raw }) => subjectName(raw)))];
   return {
     options,
+    certificates,
+    warnings: ambiguousSubjects.map(
+      (subject) =>
+        `The trust store has several authorities named ${subject}. Their certificates need an authority key identifier, or those of all but one are refused. See "Change the authority" in docs/operating/tls.md.`,
+    ),
+    ambiguousSubjects,
     pinnedSubjects,
     expiring: least(counted, expiryMs),
     newest: least(counted, startMs),
   };
+}
+
+function hasSameKey(a: X509Certificate, b: X509Certificate): boolean {
+  const format = { type: "spki", format: "pem" } as const;
+  return a.publicKey.export(format) === b.publicKey.export(format);
 }
 
 /**
@@ -104,7 +140,10 @@ function chainOf(key: string, certificates: readonly X509Certificate[]): X509Cer
     const last: X509Certificate = next;
     chain.push(last);
     next = certificates.find(
-      (each) => last.checkIssued(each) && !chain.some(({ raw }) => raw.equals(each.raw)),
+      (each) =>
+        last.checkIssued(each) &&
+        last.verify(each.publicKey) &&
+        !chain.some(({ raw }) => raw.equals(each.raw)),
     );
   }
   return chain;

@@ -4,6 +4,7 @@
 export interface StoreEntries {
   /** The first private key in PEM, not encrypted; null if the store has none, or if it was not asked for. */
   readonly key: string | null;
+  readonly hasFurtherKeys?: boolean;
   /** In DER. With a key: its certificate and the issuers of that, in any order. Otherwise the trusted certificates. */
   readonly certificates: readonly Uint8Array[];
 }
@@ -11,9 +12,9 @@ export interface StoreEntries {
 export interface StoreRequest {
   readonly bytes: Uint8Array;
   readonly isKeyStore: boolean;
-  /** Empty if none is set. */
-  readonly password: string;
-  readonly keyPassword: string;
+  /** Null if none is set. An empty password is a password. */
+  readonly password: string | null;
+  readonly keyPassword: string | null;
 }
 
 /** Why a store cannot be read. */

@@ -10,6 +10,9 @@ import { type Property, propertyError, type TlsProperties } from "./tls-properti
 
 export type StoreKind = "keystore" | "truststore";
 
+/** The `cause` of the error for a file that is missing or cannot be opened. */
+export const UNREADABLE_STORE = "unreadable-store";
+
 /** The package has the thread as a file of its own, beside the other bundles. */
 const THREAD = new URL(`./store-thread${extname(import.meta.url)}`, import.meta.url);
 const FILE_ERRORS: Readonly<Record<string, string>> = {
@@ -24,12 +27,14 @@ export class StoreSource {
   readonly #location: Property;
   readonly #password: Property;
   readonly #keyPassword: Property;
+  readonly #properties: TlsProperties;
   /** The properties that contain PEM text instead of a location. */
   readonly #inline: readonly Property[];
 
   /** Throws if the properties contradict each other. */
   constructor(properties: TlsProperties, kind: StoreKind) {
     this.kind = kind;
+    this.#properties = properties;
     this.#type = properties.get(`ssl.${kind}.type`);
     this.#location = properties.get(`ssl.${kind}.location`);
     this.#password = properties.get(`ssl.${kind}.password`);
@@ -53,7 +58,7 @@ export class StoreSource {
     const path = this.#location.value;
     return readFile(path).catch(({ code, message }) => {
       const reason = FILE_ERRORS[code] ?? `cannot be read (${message})`;
-      throw propertyError(this.#location, `${path} ${reason}`);
+      throw propertyError(this.#location, `${path} ${reason}`, { cause: UNREADABLE_STORE });
     });
   }
 
@@ -61,8 +66,8 @@ export class StoreSource {
     const request: StoreRequest = {
       bytes,
       isKeyStore: this.kind === "keystore",
-      password: this.#password.value,
-      keyPassword: this.#keyPassword.value,
+      password: this.#valueOf(this.#password),
+      keyPassword: this.#valueOf(this.#keyPassword),
     };
     if (!this.#isPem && bytes.includes("-----BEGIN "))
       throw propertyError(this.#type, `${this.#location.value} is a PEM file. Set the type PEM`);
@@ -88,10 +93,17 @@ export class StoreSource {
     return this.#type.value.toUpperCase() === "PEM";
   }
 
+  #valueOf({ name, value }: Property): string | null {
+    return this.#properties.has(name) ? value : null;
+  }
+
   #check(): void {
     const type = this.#type;
-    if (!["JKS", "PKCS12", "PEM"].includes(type.value.toUpperCase()))
-      throw propertyError(type, `expected JKS, PKCS12 or PEM, not ${type.value}`);
+    if (this.isSet && !["JKS", "PKCS12", "PEM"].includes(type.value.toUpperCase()))
+      throw propertyError(
+        type,
+        `expected JKS, PKCS12 or PEM, not ${type.value || "an empty value"}. Convert other stores with keytool -importkeystore`,
+      );
     const given = this.#inline.find(({ value }) => value !== "");
     const missing = this.#inline.find(({ value }) => value === "");
     if (given !== undefined) {
@@ -99,12 +111,23 @@ export class StoreSource {
       if (missing !== undefined) throw propertyError(given, `needs ${missing.name}`);
       if (this.isFile) throw propertyError(given, `cannot be combined with ${this.#location.name}`);
     }
+    // As in Kafka. An empty variable in a template must not make the public authorities trusted.
+    if (this.kind === "truststore" && !this.isSet && this.#valueOf(this.#location) === "")
+      throw propertyError(
+        this.#location,
+        "expected a file. Remove the property to trust the public authorities",
+      );
     const hasPassword = this.#password.value !== "";
     if (hasPassword && !this.isSet)
       throw propertyError(this.#password, `needs ${this.#location.name}`);
     if (hasPassword && this.#isPem)
       throw propertyError(this.#password, "a PEM store has no password, only its key can have one");
-    if (!hasPassword && !this.#isPem && this.isFile && this.kind === "keystore")
+    if (
+      this.#valueOf(this.#password) === null &&
+      !this.#isPem &&
+      this.isFile &&
+      this.kind === "keystore"
+    )
       throw propertyError(this.#location, `needs ${this.#password.name}, or ${type.name}=PEM`);
   }
 }

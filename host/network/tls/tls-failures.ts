@@ -2,23 +2,29 @@
 
 import type { TLSSocket } from "node:tls";
 import { PeerFailure } from "../../../workers/bindings/dial.ts";
+import { expiryMs, type StoreContent } from "./store-content.ts";
+import { subjectName } from "./subject-name.ts";
 
 const UNTRUSTED = "its certificate is not signed by an authority in the trust store";
+const MAX_NAMED_SUBJECTS = 3;
 const NO_TLS = "it does not use TLS";
 const NO_VERSION = "it supports none of the versions of ssl.enabled.protocols";
 const REFUSED = "it does not accept the certificate of this controller";
 
-/** By the codes of Node, without their prefixes. The peer is "it". */
+/** By the codes of Node, without their prefixes. The peer is "it". Node does not tell which certificate of a chain has failed. */
 const REASONS: Readonly<Record<string, string>> = {
-  CERT_HAS_EXPIRED: "its certificate has expired",
-  CERT_NOT_YET_VALID: "its certificate is not valid yet",
+  CERT_HAS_EXPIRED: "its certificate or one of its authorities has expired",
+  CERT_NOT_YET_VALID: "its certificate or one of its authorities is not valid yet",
   CERT_SIGNATURE_FAILURE: UNTRUSTED,
   DEPTH_ZERO_SELF_SIGNED_CERT: UNTRUSTED,
   SELF_SIGNED_CERT_IN_CHAIN: UNTRUSTED,
   UNABLE_TO_GET_ISSUER_CERT: UNTRUSTED,
   UNABLE_TO_GET_ISSUER_CERT_LOCALLY: UNTRUSTED,
   UNABLE_TO_VERIFY_LEAF_SIGNATURE: UNTRUSTED,
-  INVALID_PURPOSE: "the extended key usage of its certificate does not allow this use",
+  INVALID_PURPOSE:
+    "the extended key usage of its certificate or of one of its authorities does not allow this use",
+  UNSPECIFIED:
+    "its certificate or one of its authorities is invalid, for example because of a signature with SHA-1 or a short key",
   PEER_DID_NOT_RETURN_A_CERTIFICATE:
     "it has sent no certificate, or has none from an authority in the trust store",
   HTTP_REQUEST: NO_TLS,
@@ -47,8 +53,26 @@ export function tlsFailure(error: Error & { code?: string; reason?: string }): s
   return /SSL|TLS|CERT/.test(code) ? `TLS has failed (${error.reason ?? error.message})` : null;
 }
 
-/** Why OpenSSL has refused the certificate of the peer, as a clause about the peer. */
-export function certificateFailure({ authorizationError }: TLSSocket): string {
+/** Why OpenSSL has refused the certificate of the peer, as a clause about the peer. Names the entries of `trust` that can be the cause. */
+export function certificateFailure(
+  { authorizationError }: TLSSocket,
+  trust: StoreContent | undefined,
+): string {
   const code = String(authorizationError);
-  return REASONS[code] ?? `its certificate is invalid (${code})`;
+  const reason = REASONS[code] ?? `its certificate is invalid (${code})`;
+  const { certificates = [], ambiguousSubjects = [] } = trust ?? {};
+  if (code === "CERT_SIGNATURE_FAILURE" && ambiguousSubjects.length > 0)
+    return `${reason}, or needs an authority key identifier because several are named ${listOf(ambiguousSubjects)}`;
+  if (code !== "CERT_HAS_EXPIRED") return reason;
+  const expired = certificates
+    .filter((one) => expiryMs(one) < Date.now())
+    .sort((a, b) => expiryMs(b) - expiryMs(a))
+    .map(({ raw }) => subjectName(raw));
+  return expired.length === 0
+    ? reason
+    : `${reason} (expired in the trust store: ${listOf(expired)})`;
+}
+
+function listOf(subjects: readonly string[]): string {
+  return subjects.slice(0, MAX_NAMED_SUBJECTS).join("; ");
 }

@@ -42,25 +42,38 @@ export class TlsProperties {
     return { name, value: trimJava(this.#properties[name] ?? byDefault) };
   }
 
+  /** Whether the property is set, also to an empty value. */
+  has(key: string): boolean {
+    return this.#properties[this.get(key).name] !== undefined;
+  }
+
   /** As in Kafka (KIP-684), a listener with another way to authenticate takes it only with its prefix. */
   clientAuth(): ClientAuth {
     const property = this.get(CLIENT_AUTH);
-    const value = property.value.toLowerCase() || "none";
+    // Kafka accepts an empty value only with a prefix.
+    const value = property.value.toLowerCase() || (property.name === CLIENT_AUTH ? "" : "none");
     if (value !== "required" && value !== "requested" && value !== "none")
-      throw propertyError(property, `expected required, requested or none, not ${property.value}`);
+      throw propertyError(
+        property,
+        `expected required, requested or none, not ${property.value || "an empty value"}`,
+      );
     return this.#protocol === "SSL" || property.name !== CLIENT_AUTH ? value : "none";
   }
 
   /** Says why `ssl.client.auth` has no effect on a SASL_SSL listener; null if it has, or is not set. */
   clientAuthWarning(): string | null {
     const { name, value } = this.get(CLIENT_AUTH);
-    const isIgnored = name === CLIENT_AUTH && !["", "none"].includes(value.toLowerCase());
+    const isIgnored = name === CLIENT_AUTH && value.toLowerCase() !== "none";
     if (this.#protocol !== "SASL_SSL" || !isIgnored) return null;
     return `${name} has no effect on a SASL_SSL listener. Set ${this.prefix}${name}.`;
   }
 }
 
 /** An error whose message begins with the name of the property. */
-export function propertyError({ name }: Pick<Property, "name">, reason: string): Error {
-  return new Error(`${name}: ${reason}.`);
+export function propertyError(
+  { name }: Pick<Property, "name">,
+  reason: string,
+  options?: ErrorOptions,
+): Error {
+  return new Error(`${name}: ${reason}.`, options);
 }

@@ -14,6 +14,7 @@ import { META_PROPERTIES, readFormattedDirectories } from "../../storage/data/me
 import { METADATA_FOLDER, writeQuorateFiles } from "../../storage/data/metadata-directory.ts";
 import { databaseOf, processFolder } from "../../workerd/controller-databases.ts";
 import { unsupportedMetadata } from "../checks.ts";
+import type { Peers } from "../preflight/connection-findings.ts";
 import { type ReplayedCopy, replay } from "../replay.ts";
 import { storageOf, writeQuorateLog } from "../replica-storage.ts";
 import { readKafkaDirectory } from "../sources/kafka-directory.ts";
@@ -25,8 +26,11 @@ import { lockKafkaDirectory } from "./file-locks.ts";
 
 const RUN_APACHE = "Start the Apache controller, wait until it has no lag, and stop it again.";
 
-/** Returns the fields of the log line. Throws before any change if Apache runs, or if Quorate cannot continue the directory. */
-export async function adoptDirectory(file: ControllerFile) {
+/** Returns the fields of the log line. Throws before any change if Apache runs, if Quorate cannot continue the directory, or if `check` rejects. */
+export async function adoptDirectory(
+  file: ControllerFile,
+  check?: (peers: Peers) => Promise<void>,
+) {
   const { metadataDirectory: directory, directories, node, properties } = file;
   voterLogin(new Map(Object.entries(properties)));
   if (!readFormattedDirectories(directories, node).has(directory))
@@ -35,7 +39,8 @@ export async function adoptDirectory(file: ControllerFile) {
   const unlock = lockKafkaDirectory(directory);
   const workspace = new Workspace();
   try {
-    const { document, storage, ...more } = readApacheController(file, workspace);
+    const { document, storage, peers, ...more } = readApacheController(file, workspace);
+    await check?.(peers);
     const formerFiles = await whileStopped(directory, () =>
       convert(directory, (staging) => {
         writeQuorateLog(databaseOf(processFolder(staging), node.nodeId), storage, document);
@@ -78,6 +83,7 @@ function readApacheController(file: ControllerFile, workspace: Workspace) {
   return {
     document: documentOf(file, copy, replayed),
     storage: storageOf(kept, copy, election),
+    peers: { voters: replayed.voters, brokers: replayed.view.brokers() },
     endOffset: copy.end.endOffset,
     omission,
   };

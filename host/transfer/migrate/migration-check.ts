@@ -22,12 +22,15 @@ import { listed } from "../../output/table.ts";
 import { createSocketFolder } from "../../storage/secrets/private-files.ts";
 import { otherListeners, requireValidHosts, UPGRADE, unsupportedMetadata } from "../checks.ts";
 import { configNotes, type InvalidConfig, invalidConfigs } from "../config-notes.ts";
+import type { Peers } from "../preflight/connection-findings.ts";
+import { blocker, type Finding, textsOf } from "../preflight/finding.ts";
+import { tryServer } from "../preflight/trial-handshakes.ts";
 import { type ReplayedCopy, replay } from "../replay.ts";
 import { readKafkaDirectory } from "../sources/kafka-directory.ts";
 import type { MetadataCopy } from "../sources/metadata-copy.ts";
 import { Workspace } from "../sources/workspace.ts";
 import { type DescribedQuorum, fetchCopy } from "./fetch-copy.ts";
-import { propertyBlockers } from "./property-blockers.ts";
+import { fileFindings } from "./file-findings.ts";
 import {
   combinedIdsOf,
   type Layout,
@@ -56,7 +59,7 @@ export interface RunningCluster extends DescribedQuorum {
 /** 4.1-IV0. Its release was the first that upgrades kraft.version. */
 const QUORUM_UPGRADE_LEVEL = 26;
 
-/** `paths` are the properties of the controllers. Rejects if the cluster or a file cannot be read. */
+/** `paths` are the properties of the controllers. Rejects if a file cannot be read, or the cluster while no blocker is known. */
 export async function checkMigration(
   paths: readonly string[],
   options: CheckOptions,
@@ -64,17 +67,47 @@ export async function checkMigration(
   const files = new Map(paths.map((path) => [path, parseProperties(readText(path))]));
   const workspace = new Workspace();
   try {
-    return reportOf(await readCluster(options, workspace), files, options);
-  } catch (error) {
-    if (!(error instanceof OldReleaseError)) throw error;
-    const release = `The controllers run a release before Kafka 3.9. ${UPGRADE} Then repeat this check.`;
-    return {
-      lines: section("Blockers", [release, ...blockersOfFiles(files)]).slice(1),
-      isBlocked: true,
-    };
+    const cluster = await readCluster(options, workspace).catch((error: Error) => error);
+    if (cluster instanceof Error) return await reportWithoutCluster(cluster, files, options);
+    const peers = { voters: cluster.voters, brokers: cluster.replayed.view.brokers() };
+    return reportOf(cluster, files, options, await findingsOfFiles(files, peers, options));
   } finally {
     workspace.remove();
   }
+}
+
+/** The certificates that a controller would refuse can also keep this command from reading the cluster. */
+async function reportWithoutCluster(
+  error: Error,
+  files: Files,
+  options: CheckOptions,
+): Promise<MigrationReport> {
+  const { blockers } = textsOf([
+    ...(await refusedControllers(options)),
+    ...(await findingsOfFiles(files, { voters: [], brokers: [] }, options)),
+  ]);
+  const isOld = error instanceof OldReleaseError;
+  if (!isOld && blockers.length === 0) throw error;
+  const reasons = isOld
+    ? [`The controllers run a release before Kafka 3.9. ${UPGRADE} Then repeat this check.`]
+    : error.message.split("\n");
+  return { lines: section("Blockers", [...reasons, ...blockers]).slice(1), isBlocked: true };
+}
+
+async function refusedControllers({
+  commandConfig,
+  bootstrapController,
+}: ClusterOptions): Promise<Finding[]> {
+  // The report already has the errors of the file and of the connections.
+  const tls = (await readSecurity(commandConfig, () => undefined).catch(() => null))?.tls;
+  if (!tls) return [];
+  tls.close();
+  const findings = bootstrapController.map(async (address) => {
+    const refusal = (await tryServer(tls, address).catch(() => null))?.refusal;
+    if (!refusal?.isStricterThanJava) return [];
+    return [blocker(`The controller at ${addressText(address)} is refused: ${refusal.reason}.`)];
+  });
+  return (await Promise.all(findings)).flat();
 }
 
 async function readCluster(options: ClusterOptions, workspace: Workspace): Promise<RunningCluster> {
@@ -102,7 +135,9 @@ export function reportOf(
   cluster: RunningCluster,
   files: Files,
   options: CheckOptions,
+  findings: readonly Finding[] = [],
 ): MigrationReport {
+  const ofFiles = textsOf(findings);
   const { clusterId, replayed } = cluster;
   const { view, voters } = replayed;
   const level = view.featureLevel(METADATA_FEATURE);
@@ -112,7 +147,7 @@ export function reportOf(
   const ofTarget = options.to === "cloudflare" ? cloudflareBlockers(layout, view) : [];
   const blockers = [
     ...unsupported,
-    ...blockersOfFiles(files),
+    ...ofFiles.blockers,
     ...(unsupported.length === 0 ? invalidConfigs(replayed) : []).flatMap((one) =>
       configBlocker(one, view),
     ),
@@ -132,6 +167,7 @@ export function reportOf(
         `Voter ${id} is down or lags. Wait until it has caught up before you stop another controller.`,
     ),
     ...(unsupported.length === 0 ? [...configNotes(view), ...unregistered(layout, view)] : []),
+    ...ofFiles.notes,
     ...(files.size < controllers.length ? [UNCHECKED_FILES] : []),
     ...(route?.isImport && hasOldBroker ? [OLD_BROKERS] : []),
     ...(fencedIds.length > 0
@@ -152,7 +188,7 @@ export function reportOf(
 }
 
 const UNCHECKED_FILES =
-  "Not all controllers were checked for plug-in classes and SASL mechanisms. Name the properties file of each.";
+  "Not all controllers were checked. Run this command on the machine of each, with its properties file.";
 const OLD_BROKERS = "Brokers of Kafka 3.9 must run 3.9.1 or later. The log does not show that.";
 
 /** KAFKA-20247: a controller whose registration has timed out does not send it again. */
@@ -215,10 +251,17 @@ function maxLevelOf({ features }: Pick<BrokerState, "features">): number {
   return features.find(({ name }) => name === METADATA_FEATURE)?.maxVersion ?? 0;
 }
 
-function blockersOfFiles(files: Files): string[] {
-  return [...files].flatMap(([path, properties]) =>
-    propertyBlockers(properties).map((blocker) => `${path}: ${blocker}`),
-  );
+async function findingsOfFiles(
+  files: Files,
+  peers: Peers,
+  { to }: CheckOptions,
+): Promise<Finding[]> {
+  const findings: Finding[] = [];
+  for (const [path, properties] of files) {
+    const ofFile = await fileFindings(properties, to === "machines" ? peers : null);
+    findings.push(...ofFile.map((one) => ({ ...one, text: `${path}: ${one.text}` })));
+  }
+  return findings;
 }
 
 function configBlocker({ sentence, example }: InvalidConfig, view: MetadataView): string[] {

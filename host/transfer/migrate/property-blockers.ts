@@ -4,12 +4,12 @@ import {
   controllerListenerNames,
   type Properties,
 } from "../../../src/controller/properties/listeners.ts";
-import { nodeConfig } from "../../../src/controller/properties/node-config.ts";
 import { refuseUnsupported } from "../../../src/controller/properties/refused-properties.ts";
 import { voterLogin } from "../../../src/controller/properties/sasl-config.ts";
 import { controllerConfig } from "../../../src/controller/quorum/controller-config.ts";
 import { listItems } from "../../../src/state/java/java-text.ts";
 import { resolveConfigProviders } from "../../controller/config-providers.ts";
+import { type ControllerFile, controllerFileOf } from "../../controller/controller-file.ts";
 
 const LISTENER_NAMES = "controller.listener.names";
 const AUTHORIZER = "authorizer.class.name";
@@ -26,24 +26,28 @@ const REMEDIES: ReadonlyMap<RegExp, string> = new Map([
   ],
 ]);
 
-/** One line for each blocker, with its remedy. A combined node counts with its controller listeners only. Opens no key store. */
-export function propertyBlockers(given: Properties): string[] {
-  if (!listItems(given.get("process.roles") ?? "").includes("controller"))
-    return ["process.roles has no controller. Name the properties of the controllers only."];
+interface CheckedProperties {
+  /** One line for each, with its remedy. */
+  readonly blockers: readonly string[];
+  /** Without the refused properties; null if a blocker prevents further checks. */
+  readonly file: ControllerFile | null;
+}
+
+/** A combined node counts with its controller listeners only. Opens no key store. */
+export function checkProperties(given: Properties): CheckedProperties {
   const blockers = new Set<string>();
-  const passes = (check: () => unknown): boolean => {
+  const attempt = <T>(check: () => T): T | null => {
     try {
-      check();
-      return true;
+      return check();
     } catch (error) {
       const { message } = error as Error;
       const remedy = [...REMEDIES].find(([pattern]) => pattern.test(message))?.[1];
       blockers.add(remedy === undefined ? message : `${message.replace(/\.?$/, ".")} ${remedy}`);
-      return false;
+      return null;
     }
   };
-  if (!passes(() => resolveConfigProviders(given))) return [...blockers];
-  const properties = asController(resolveConfigProviders(given));
+  const properties = attempt(() => asController(resolveConfigProviders(given)));
+  if (properties === null) return { blockers: [...blockers], file: null };
   // Each check stops at its first problem, so refused properties are removed before the next one.
   const listeners = [LISTENER_NAMES, properties.get(LISTENER_NAMES) ?? ""] as const;
   for (const [name, value] of properties) {
@@ -51,17 +55,22 @@ export function propertyBlockers(given: Properties): string[] {
       name === AUTHORIZER
         ? controllerConfig({ [name]: value })
         : refuseUnsupported(new Map([listeners, [name, value]]));
-    if (!passes(check)) properties.delete(name);
+    if (attempt(check) === null) properties.delete(name);
   }
-  if (
-    passes(() => nodeConfig(properties)) &&
-    passes(() => controllerConfig(Object.fromEntries(properties)))
-  )
-    passes(() => voterLogin(properties));
-  return [...blockers];
+  const providers = [...given].filter(([name]) => name.startsWith("config.providers"));
+  const file = attempt(() => {
+    const read = controllerFileOf(new Map([...providers, ...properties]));
+    voterLogin(new Map(Object.entries(read.properties)));
+    return read;
+  });
+  return { blockers: [...blockers], file };
 }
 
 function asController(properties: Map<string, string>): Map<string, string> {
+  if (!listItems(properties.get("process.roles") ?? "").includes("controller"))
+    throw new Error(
+      "process.roles has no controller. Name the properties of the controllers only.",
+    );
   const names = controllerListenerNames(properties);
   const isOfController = (listener: string) =>
     names.includes(listener.split(":")[0]?.toUpperCase() ?? "");

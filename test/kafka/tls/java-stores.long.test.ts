@@ -12,6 +12,7 @@ import { exchange, openTls, startedFront, tlsClient } from "../../support/starte
 test.each([
   ["JKS", "ec", "key-secret"],
   ["JKS", "rsa", "key-secret"],
+  ["JKS", "ed25519", "key-secret"],
   ["PKCS12", "rsa", "secret"],
 ] as const)("%s stores of keytool with an %s key are read", async (type, keyType, keyPassword) => {
   const folder = testFolder();
@@ -40,7 +41,7 @@ test.each([
     "ssl.keystore.password": "secret",
     "ssl.key.password": keyPassword,
     "ssl.truststore.location": store,
-    "ssl.truststore.password": type === "JKS" ? "" : "secret",
+    ...(type === "PKCS12" && { "ssl.truststore.password": "secret" }),
     "ssl.client.auth": "required",
   };
   const { port } = await startedFront(properties);

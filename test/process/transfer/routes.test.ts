@@ -45,7 +45,7 @@ test("dedicated controllers are replaced one at a time, the leader last", () => 
       None.
 
     Notes:
-      Not all controllers were checked for plug-in classes and SASL mechanisms. Name the properties file of each.
+      Not all controllers were checked. Run this command on the machine of each, with its properties file.
 
     Route: replace the controllers one at a time. The brokers keep running.
     Guide: docs/operating/replacement.md

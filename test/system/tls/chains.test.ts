@@ -12,7 +12,8 @@ afterAll(folder.remove);
 const P256 = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256"];
 const NO_AUTHORITY = ["-addext", "basicConstraints=CA:FALSE"];
 const UNTRUSTED = "its certificate is not signed by an authority in the trust store";
-const WRONG_USE = "the extended key usage of its certificate does not allow this use";
+const WRONG_USE =
+  "the extended key usage of its certificate or of one of its authorities does not allow this use";
 const authority = new Authority(join(folder.path, "listener"));
 const SERVER = authority.properties(authority.issue("server"));
 

@@ -75,7 +75,7 @@ test.each<[string, Record<string, string>, ConnectionOptions]>([
     {},
     { ...CLIENT, cert: CLIENT.cert + padded(30_000).cert!.repeat(4) },
   ],
-  ["its certificate has expired", {}, EXPIRED],
+  ["its certificate or one of its authorities has expired", {}, EXPIRED],
   ["it has a name of more than 4096 bytes", {}, LONG],
   [
     "no rule of ssl.principal.mapping.rules matches CN=a,O=Example",
@@ -148,6 +148,11 @@ test.each<[string, Record<string, string>, string | null]>([
   ["other", {}, "its certificate is for DNS:localhost, IP Address:127.0.0.1, not for other"],
   ["::1", {}, "its certificate is for DNS:localhost, IP Address:127.0.0.1, not for ::1"],
   ["other", { "ssl.endpoint.identification.algorithm": "" }, null],
+  [
+    "other",
+    { "ssl.endpoint.identification.algorithm": "none" },
+    "its certificate is for DNS:localhost, IP Address:127.0.0.1, not for other",
+  ],
   ["localhost", { "ssl.enabled.protocols": "TLSv1.2" }, null],
   ["localhost", { "ssl.truststore.location": stranger.path }, UNTRUSTED],
   ["localhost", { "quorate.voter.principals": "1=User:CN=a;2=User:CN=server" }, null],

@@ -46,6 +46,8 @@ test.each([
   ["RULE:^CN=(.*)\\/(.*)$/$2\\/$1/", "CN=a/b", "b/a"],
   ["RULE:^CN=(.*)$/$1@$4\\$1$12/", "CN=a", "a@$4$1a2"],
   ["RULE:^CN=(?<user>.*)$/$\u007buser}-$0/", "CN=a", "a-CN=a"],
+  ["RULE:^CN=(\\p{Alnum}+),.*$/$1/", "CN=a1,O=Example", "a1"],
+  ["RULE:(?i)^cn=kafka$/kafka/", "CN=\u212aafka", null],
   ["RULE:(?i)^cn=(.*)$/$1/", "CN=a", "a"],
 ])("rule set %# maps a subject as Kafka does", (rules, subject, expected) => {
   expect(mapping(rules)(subject)).toBe(expected);
@@ -60,7 +62,7 @@ test.each(["default", "RULE:a/b", "RULE:a/b/X", "DEFAULT DEFAULT"])(
   },
 );
 
-test.each(["(", "\\p{Alpha}+", "\\ACN=.*", "[a-z&&[^b]]", "a++"])(
+test.each(["(", "[a", "a{", "\\y", "\\p{InGreek}", "(?x)a", "(?>a)", "a++", "(?i)(a)\\1"])(
   "the pattern %s is refused instead of being misread",
   (pattern) => {
     expect(() => mapping(`RULE:${pattern}/x/`)).toThrow(

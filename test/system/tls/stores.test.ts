@@ -14,6 +14,7 @@ const intermediate = new Authority(folder.path, "intermediate", root);
 const server = intermediate.issue("server");
 const client = intermediate.issue("client");
 const PEM = root.properties(server);
+const LEGACY = ["-provider", "legacy", "-provider", "default"];
 const textOf = (path: string): string => readFileSync(path, "utf8");
 const encryptedKey = (...how: string[]): string =>
   openssl([...how, "-in", server.keyPath, "-passout", "pass:secret"]);
@@ -50,6 +51,7 @@ test("inline PEM works without its line breaks, as a properties file delivers it
 test.each([
   ["PBES2", ["pkcs8", "-topk8"]],
   ["PBES1", ["pkcs8", "-topk8", "-v1", "PBE-SHA1-3DES"]],
+  ["MD5 and DES", ["pkcs8", "-topk8", "-v1", "PBE-MD5-DES", ...LEGACY]],
   ["the traditional format", ["ec", "-aes256"]],
 ])("a PEM key that is encrypted with %s is read with ssl.key.password", async (_, how) => {
   await expectMutualTls({ ...inline(encryptedKey(...how)), "ssl.key.password": "secret" });
@@ -74,6 +76,28 @@ test("a PKCS12 store with an RSA key and the encryption of Java 8 is read", asyn
     ...root.properties(),
     "ssl.keystore.location": pkcs12Store(rsa, "secret", ["-legacy"]),
     "ssl.keystore.password": "secret",
+  });
+});
+
+test.each([[[]], [["-legacy"]]])(
+  "a PKCS12 store with an empty password and the options %j is read",
+  async (options) => {
+    await expectMutualTls({
+      ...root.properties(),
+      "ssl.keystore.location": pkcs12Store(intermediate.issue("empty"), "", options),
+      "ssl.keystore.password": "",
+    });
+  },
+);
+
+test("a PKCS12 trust store without encryption is read without its password", async () => {
+  const trust = join(folder.path, "plain.p12");
+  const files = ["-in", root.path, "-out", trust];
+  openssl(["pkcs12", "-export", "-nokeys", "-certpbe", "NONE", ...files, "-passout", "pass:trust"]);
+  await expectMutualTls({
+    ...PEM,
+    "ssl.truststore.type": "PKCS12",
+    "ssl.truststore.location": trust,
   });
 });
 
@@ -121,6 +145,28 @@ test.each<[Record<string, string>, string]>([
     "ssl.key.password: the key in ssl.keystore.key needs a password.",
   ],
   [
+    {
+      ...inline(encryptedKey("pkcs8", "-topk8", "-v1", "PBE-MD5-DES", ...LEGACY)),
+      "ssl.key.password": "wrong",
+    },
+    "ssl.key.password: wrong password for the key in ssl.keystore.key.",
+  ],
+  [
+    {
+      ...inline(encryptedKey("pkcs8", "-topk8", "-v1", "PBE-SHA1-RC4-128", ...LEGACY)),
+      "ssl.key.password": "secret",
+    },
+    "ssl.keystore.key and ssl.keystore.certificate.chain: its private key is encrypted with an obsolete cipher. Convert it with openssl pkcs8 -topk8 -provider legacy -provider default.",
+  ],
+  [
+    { "ssl.keystore.location": p12, "ssl.keystore.password": "" },
+    `ssl.keystore.password: ${p12} needs a password.`,
+  ],
+  [
+    { ...PEM, "ssl.client.auth": "" },
+    "ssl.client.auth: expected required, requested or none, not an empty value.",
+  ],
+  [
     { ...PEM, "ssl.keystore.location": mismatched },
     `ssl.keystore.location: cannot use ${mismatched}: the private key does not match the certificate.`,
   ],
@@ -138,7 +184,7 @@ test.each<[Record<string, string>, string]>([
   ],
   [
     { ...PEM, "ssl.keystore.type": "PKCS11" },
-    "ssl.keystore.type: expected JKS, PKCS12 or PEM, not PKCS11.",
+    "ssl.keystore.type: expected JKS, PKCS12 or PEM, not PKCS11. Convert other stores with keytool -importkeystore.",
   ],
   [
     { ...PEM, "ssl.client.auth": "true" },

@@ -1,7 +1,7 @@
 /** The properties of Apache controllers that `quorate migrate check` reports. */
 
 import { expect, test } from "vitest";
-import { propertyBlockers } from "../../../host/transfer/migrate/property-blockers.ts";
+import { checkProperties } from "../../../host/transfer/migrate/property-blockers.ts";
 
 const COMBINED = {
   "process.roles": "broker,controller",
@@ -17,7 +17,7 @@ const COMBINED = {
 };
 
 const blockersOf = (changes: Record<string, string>) =>
-  propertyBlockers(new Map(Object.entries({ ...COMBINED, ...changes })));
+  checkProperties(new Map(Object.entries({ ...COMBINED, ...changes }))).blockers;
 
 test("Kerberos and Java classes on the listener of the broker are no blockers", () => {
   expect(blockersOf({})).toEqual([]);
@@ -41,5 +41,15 @@ test("all blockers of a file are reported together", () => {
 test("the file of a broker is reported", () => {
   expect(blockersOf({ "process.roles": "broker" })).toEqual([
     "process.roles has no controller. Name the properties of the controllers only.",
+  ]);
+});
+
+test("a rule of the host is a blocker too", () => {
+  const open = {
+    "quorate.http.listener": "http://:8080",
+    "quorate.http.authentication.required": "false",
+  };
+  expect(blockersOf(open)).toEqual([
+    expect.stringContaining("quorate.http.listener needs access tokens"),
   ]);
 });

@@ -1,0 +1,135 @@
+// Finds the nodes that a controller with given properties would refuse, or that would refuse it.
+
+import { SECURITY_PROTOCOLS } from "../../../src/controller/properties/listeners.ts";
+import { voterLogin } from "../../../src/controller/properties/sasl-config.ts";
+import type { Endpoint } from "../../../src/raft/membership/voter-set.ts";
+import type { BrokerState } from "../../../src/state/model/metadata-view.ts";
+import { PeerFailure } from "../../../workers/bindings/dial.ts";
+import { addressText, type ControllerFile } from "../../controller/controller-file.ts";
+import type { Certificates } from "../../controller/network.ts";
+import type { ListenerTls } from "../../network/tls/listener-tls.ts";
+import { predictClientRefusal } from "../../network/tls/strict-rules.ts";
+import { tlsFailure } from "../../network/tls/tls-failures.ts";
+import { blocker, type Finding, note } from "./finding.ts";
+import { type ServerTrial, tryInMemory, tryServer } from "./trial-handshakes.ts";
+
+/** The nodes of a cluster. */
+export interface Peers {
+  /** Unused if the properties have controller.quorum.voters. */
+  readonly voters: readonly { readonly id: number; readonly endpoints: readonly Endpoint[] }[];
+  readonly brokers: readonly Pick<BrokerState, "brokerId" | "fenced" | "endpoints">[];
+}
+
+/** Tries each listener with its own certificate, the other voters, and the brokers. A node that does not respond is no blocker. */
+export async function connectionFindings(
+  file: ControllerFile,
+  certificates: Certificates,
+  peers: Peers,
+): Promise<Finding[]> {
+  const { nodeId, listeners, advertisedListeners, voters } = file.node;
+  const { name: first } = listeners[0];
+  const ofLog = peers.voters.flatMap(({ id, endpoints }) =>
+    endpoints.filter(({ name }) => name === first).map(({ host, port }) => ({ id, host, port })),
+  );
+  const others = (voters.length > 0 ? voters : ofLog).filter(({ id }) => id !== nodeId);
+  const ofListeners = [...certificates].flatMap(([listener, tls]) => {
+    const { host } =
+      advertisedListeners.find(({ name }) => name === listener) ?? advertisedListeners[0];
+    const connectsToVoters = listener === first && others.length > 0;
+    return [
+      ownFindings(tls, { listener, host, connectsToVoters }),
+      ...peers.brokers.map((broker) => brokerFindings(tls, listener, broker)),
+    ];
+  });
+  const ofVoters = others.map((voter) =>
+    voterFindings(file, certificates.get(first) ?? null, voter),
+  );
+  return (await Promise.all([...ofListeners, ...ofVoters])).flat();
+}
+
+/**
+ * The controller's certificate stands for those of the nodes that cannot be asked. A refusal that Java shares is only a note: in a
+ * cluster that works with Apache, the other nodes then have other certificates or trust stores.
+ */
+async function ownFindings(
+  tls: ListenerTls,
+  {
+    listener,
+    host,
+    connectsToVoters,
+  }: { listener: string; host: string; connectsToVoters: boolean },
+): Promise<Finding[]> {
+  try {
+    const { ofClient, ofServer } = await tryInMemory(tls, tls, host);
+    const refusals = [ofClient, connectsToVoters ? ofServer : null].filter((one) => one !== null);
+    return refusals.map(({ reason, isStricterThanJava }) => ({
+      isBlocker: isStricterThanJava,
+      text: `The listener ${listener} would refuse a node with the certificate of this controller: ${reason}.`,
+    }));
+  } catch (error) {
+    return [
+      blocker(
+        `The listener ${listener} cannot complete a handshake with itself: ${reasonOf(error as Error)}. Check that ssl.cipher.suites and ssl.enabled.protocols fit the type of its key.`,
+      ),
+    ];
+  }
+}
+
+async function voterFindings(
+  { properties }: ControllerFile,
+  tls: ListenerTls | null,
+  { id, host, port }: { readonly id: number; readonly host: string; readonly port: number },
+): Promise<Finding[]> {
+  const login = voterLogin(new Map(Object.entries(properties)));
+  if (tls === null && login === null) return [];
+  const voter = `Voter ${id} at ${addressText({ host, port })}`;
+  try {
+    const trial = await tryServer(tls, { host, port, nodeId: id }, { login });
+    const reason = trial.refusal?.reason ?? refusalAsClient(trial, tls);
+    return reason === null ? [] : [blocker(`${voter} would be refused: ${reason}.`)];
+  } catch (error) {
+    const reason = reasonOf(error as Error);
+    // A voter that is starting can close the connection, or lack the credentials of SCRAM.
+    if (error instanceof PeerFailure || tlsFailure(error as Error) === null)
+      return [note(`${voter} could not be checked: ${reason}.`)];
+    return [
+      blocker(`${voter} fails the handshake: ${reason}. See "Messages" in docs/operating/tls.md.`),
+    ];
+  }
+}
+
+/** A broker shows only the certificates of its own listeners. Most brokers use the same one towards the controllers. */
+async function brokerFindings(
+  tls: ListenerTls,
+  listener: string,
+  { brokerId, fenced, endpoints }: Peers["brokers"][number],
+): Promise<Finding[]> {
+  if (fenced || tls.clientAuth === "none") return [];
+  const reasons = endpoints
+    .filter(({ securityProtocol }) => SECURITY_PROTOCOLS[securityProtocol]?.endsWith("SSL"))
+    .map(async (endpoint) => {
+      const trial = await tryServer(tls, endpoint);
+      return trial.refusal?.isStricterThanJava ? trial.refusal.reason : refusalAsClient(trial, tls);
+    });
+  return (await Promise.allSettled(reasons)).flatMap((result) => {
+    if (result.status === "rejected")
+      return note(
+        `The certificate of broker ${brokerId} could not be checked: ${reasonOf(result.reason)}.`,
+      );
+    if (result.value === null) return [];
+    return note(
+      `Broker ${brokerId} would be refused if it uses the certificate of its own listener for ${listener} too: ${result.value}.`,
+    );
+  });
+}
+
+function refusalAsClient({ chain }: ServerTrial, tls: ListenerTls | null): string | null {
+  if (tls === null || tls.clientAuth === "none") return null;
+  return predictClientRefusal(chain, tls.content("truststore")?.certificates ?? []);
+}
+
+function reasonOf(error: Error): string {
+  // A name with several addresses fails with one error for each.
+  const first: Error = error instanceof AggregateError ? error.errors[0] : error;
+  return tlsFailure(first) ?? first.message;
+}
