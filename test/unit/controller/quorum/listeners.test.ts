@@ -3,8 +3,12 @@
 import { expect, test } from "vitest";
 import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { BASE_PORT, ownFormat } from "../../../../harness/controller/cluster-options.ts";
+import { formerControllers } from "../../../../host/transfer/checks.ts";
+import type { ReplayedCopy } from "../../../../host/transfer/replay.ts";
 import { METADATA_TOPIC } from "../../../../src/base/metadata-topic.ts";
 import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
+import { CloneWatch } from "../../../../src/controller/health/clone-watch.ts";
+import { PeerMessages } from "../../../../src/controller/health/peer-messages.ts";
 import { inMetadataTopic } from "../../../../src/raft/metadata-partition.ts";
 import { followers, quorumOf, request } from "./voter-cluster.ts";
 
@@ -106,6 +110,38 @@ test("a roll that removes the first listener at once ends with a working quorum"
   roll(cluster, ["QUORUM", "SECURE"]);
   roll(cluster, ["SECURE"]);
   expect(voterHosts(cluster)).toEqual(["secure", "secure", "secure"]);
+});
+
+test("a voter that loses its database fetches a log that begins with a removed listener", () => {
+  const cluster = QUORUMS.dynamic();
+  roll(cluster, ["QUORUM", "SECURE"]);
+  roll(cluster, ["SECURE"]);
+  const [id] = followers(cluster);
+  cluster.loseStorage(id);
+  restart(cluster, id, ["SECURE"]);
+  cluster.kill(cluster.leader());
+  expect(voterHosts(cluster)).toEqual(["secure", "secure", "secure"]);
+});
+
+test("a voter looks for its clone on the listener that it calls", () => {
+  const cluster = QUORUMS.dynamic();
+  roll(cluster, ["QUORUM", "SECURE"]);
+  const { settings, replica } = cluster.parts(1);
+  const called: unknown[] = [];
+  const messages = new PeerMessages(({ endpoint }) => called.push(endpoint?.host), 1000);
+  const properties = new Map([["controller.listener.names", "SECURE,QUORUM"]]);
+  new CloneWatch(messages, settings.document, properties, 0).check(replica.voters(), 0);
+  expect(called).toEqual(["secure"]);
+});
+
+test("a restore takes the addresses of all voters from one listener", () => {
+  const cluster = QUORUMS.dynamic();
+  roll(cluster, ["QUORUM", "SECURE"]);
+  roll(cluster, ["SECURE", "QUORUM"]);
+  restart(cluster, 2, ["SECURE"]);
+  const voters = cluster.parts(1).replica.voters();
+  const former = formerControllers({ voters } as ReplayedCopy);
+  expect(former.map(({ endpoints }) => endpoints[0]?.name)).toEqual(["SECURE", "SECURE", "SECURE"]);
 });
 
 function restartAllAt(cluster: Cluster, host: string): void {
