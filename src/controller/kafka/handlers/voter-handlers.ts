@@ -13,9 +13,9 @@ import { voterChangeRefusal } from "../../authorization/voter-rights.ts";
 import { completedChange, confirmVoters, plannedVoters } from "../../membership/voter-changes.ts";
 import { clipped } from "../../quorum/event-lines.ts";
 import { isHosted } from "../../quorum/hosted-quorum.ts";
+import { leaderEndpointOn } from "../../quorum/leader-endpoint.ts";
 import { refuseAsNotController } from "../../quorum/not-controller.ts";
 import type { Responder } from "../../quorum/responder.ts";
-import { leaderEndpointOn } from "../leader-endpoint.ts";
 import { causeOf, type HandlerParts, type Handlers, type RequestContext } from "./handler.ts";
 
 interface ChangeRequest {
