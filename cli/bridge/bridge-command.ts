@@ -12,6 +12,7 @@ import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
 import { urlOption, withClusterOption } from "../command/arguments.ts";
+import { isJson, openServiceLog } from "../command/output.ts";
 import { stopSignal } from "../command/stop-signal.ts";
 import { logMessage as print } from "../server/log-message.ts";
 
@@ -35,7 +36,10 @@ async function runBridge({
   readonly url: string;
   readonly tokenFile?: string;
 }): Promise<void> {
-  void stopSignal().then(() => process.exit(0));
+  const serviceLog = openServiceLog(isJson() ? "json" : "text");
+  void stopSignal()
+    .then(() => serviceLog.flush())
+    .then(() => process.exit(0));
   const token = accessTokenOf(tokenFile);
   const client = clientOf(url, token);
   const quorum = await waitForQuorum(client, print);

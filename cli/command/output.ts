@@ -4,6 +4,7 @@
 import { clearProgress } from "../../host/output/progress.ts";
 import { printable, tableLines } from "../../host/output/table.ts";
 import { logJson } from "../../src/base/log-json.ts";
+import { ServiceLog } from "./service-log.ts";
 
 /** The result of a command, in both forms. */
 export interface Output {
@@ -16,6 +17,18 @@ export interface Output {
 }
 
 let jsonOption = false;
+let serviceLog: ServiceLog | null = null;
+
+/** From now on no failure of the output ends the process. The caller flushes the result before it exits. */
+export function openServiceLog(format: "text" | "json"): ServiceLog {
+  process.stderr.on("error", () => undefined);
+  serviceLog = new ServiceLog(process.stdout, (count) =>
+    format === "json"
+      ? logJson({ event: "log-lines-dropped", count, time: new Date().toISOString() })
+      : `${count} lines of the log were dropped, because the output did not accept them.`,
+  );
+  return serviceLog;
+}
 
 export function setJson(isSet: boolean): void {
   jsonOption = isSet;
@@ -45,7 +58,8 @@ export function note(line: string): void {
 /** Prints a line of a stream, such as a log, unchanged. The caller escapes it, and formats it according to `isJson`. */
 export function write(line: string): void {
   clearProgress();
-  console.log(line);
+  if (serviceLog === null) console.log(line);
+  else serviceLog.write(line);
 }
 
 /** A list as a table. `columns` has the cell of an item for each heading. */

@@ -11,7 +11,7 @@ import { type WriteLine, writeEvent } from "../../host/output/write-event.ts";
 import { killAllWorkerd } from "../../host/workerd/workerd.ts";
 import { addValue, logOption } from "../command/arguments.ts";
 import { exitWithError } from "../command/exit-status.ts";
-import { write } from "../command/output.ts";
+import { openServiceLog, write } from "../command/output.ts";
 import { stopSignal } from "../command/stop-signal.ts";
 import { formatLine, type LogFormat } from "./event-lines.ts";
 
@@ -52,6 +52,7 @@ export async function runInForeground(
   start: (writeLine: WriteLine, format: LogFormat) => Promise<RunningController>,
 ): Promise<void> {
   const format = log ?? (process.stdout.isTTY ? "text" : "json");
+  const serviceLog = openServiceLog(format);
   const writeLine = (line: string): void => {
     const formatted = formatLine(line, format, new Date());
     if (formatted !== null) write(format === "text" && rename ? rename(formatted) : formatted);
@@ -67,8 +68,7 @@ export async function runInForeground(
   }
   await killAllWorkerd();
   if (failure === null) writeEvent(writeLine, stopEvent, {});
-  // Writes to a pipe are asynchronous, and an exit would drop the last lines of the log.
-  await new Promise((flushed) => process.stdout.write("", flushed));
+  await serviceLog.flush();
   if (failure === null) process.exit(0);
   exitWithError(failure, failure instanceof PermanentError ? PERMANENT_STATUS : 1);
 }

@@ -9,7 +9,7 @@ import {
 } from "../../host/storage/secrets/secret-sources.ts";
 import { killAllWorkerd } from "../../host/workerd/workerd.ts";
 import { addProperty, controllerIdListOf, logOption, portOf } from "../command/arguments.ts";
-import { write } from "../command/output.ts";
+import { openServiceLog, write } from "../command/output.ts";
 import { stopSignal } from "../command/stop-signal.ts";
 import { formatLine, type LogFormat } from "./event-lines.ts";
 
@@ -63,6 +63,7 @@ async function runStart({ property, log, ...options }: Options): Promise<void> {
   // With `--log json` the standard output contains nothing but JSON.
   const print = (line: string): void => (log === "json" ? console.error(line) : write(line));
   const format = log ?? (process.stdout.isTTY ? "text" : "json");
+  const serviceLog = openServiceLog(format);
   const printEvent = (line: string, receivedAt = new Date()): void => {
     const formatted = formatLine(line, format, receivedAt);
     if (formatted !== null) write(formatted);
@@ -76,8 +77,7 @@ async function runStart({ property, log, ...options }: Options): Promise<void> {
   const failure = await Promise.race([stopped, quorum?.failed ?? null]);
   if (quorum === null) await killAllWorkerd();
   else await quorum.close();
-  // Writes to a pipe are asynchronous, and an exit would drop the last lines of the log.
-  await new Promise((flushed) => process.stdout.write("", flushed));
+  await serviceLog.flush();
   if (failure !== null) throw new Error(failure);
   process.exit(0);
 }

@@ -1,7 +1,7 @@
 // `quorate migrate`.
 
 import { type Command, Option } from "commander";
-import { requireNodeSqlite } from "../../host/storage/data/node-version.ts";
+import { requireNodeSqlite } from "../../host/storage/databases/node-version.ts";
 import type { CheckOptions } from "../../host/transfer/migrate/migration-check.ts";
 import { withClusterOptions } from "../command/cluster-options.ts";
 import { show } from "../command/output.ts";

@@ -2,7 +2,7 @@
 
 import type { Command } from "commander";
 import { readControllerFile } from "../../host/controller/controller-file.ts";
-import { requireNodeSqlite } from "../../host/storage/data/node-version.ts";
+import { requireNodeSqlite } from "../../host/storage/databases/node-version.ts";
 import type { RevertOptions } from "../../host/transfer/adopt/revert.ts";
 import { addValue } from "../command/arguments.ts";
 import { report, show } from "../command/output.ts";

@@ -3,7 +3,7 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { readControllerFile } from "../../host/controller/controller-file.ts";
 import { printable } from "../../host/output/table.ts";
-import { requireNodeSqlite } from "../../host/storage/data/node-version.ts";
+import { requireNodeSqlite } from "../../host/storage/databases/node-version.ts";
 import { deploymentTokenFor } from "../../host/storage/secrets/secret-sources.ts";
 import { RISK_NAMES, type RiskName } from "../../host/transfer/risk-names.ts";
 import type { TransferOptions } from "../../host/transfer/transfer.ts";

@@ -1,7 +1,7 @@
 // `quorate verify`: checks the storage of all controllers and compares their states, in a running quorum or in a data folder.
 
 import { type Command, Option } from "commander";
-import { requireNodeSqlite } from "../../host/storage/data/node-version.ts";
+import { requireNodeSqlite } from "../../host/storage/databases/node-version.ts";
 import {
   isIntact,
   type Result,

@@ -64,7 +64,8 @@ export class BridgePorts {
       this.#forward(controllerId, socket);
     });
     return new Promise((resolve, reject) => {
-      server.once("error", reject).listen(port, LOOPBACK, () => {
+      // The listener stays: a failed accept, for example without a free descriptor, must not end the process.
+      server.on("error", reject).listen(port, LOOPBACK, () => {
         this.#open.set(port, { server, sockets });
         resolve();
       });

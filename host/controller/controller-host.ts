@@ -1,12 +1,11 @@
 // The host of `quorate controller`: it checks and locks the metadata directory, and keeps the controller and its gateway running.
 
-import { realpathSync, rmSync } from "node:fs";
+import { realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { builtWorker } from "#worker";
-import type { FormatDocument } from "../../src/controller/api/format-document.ts";
 import { membershipOf } from "../../src/controller/quorum/membership.ts";
 import { type WriteLine, writeEvent } from "../output/write-event.ts";
-import { killLeftProcesses, lockDataFolder } from "../storage/data/data-lock.ts";
+import { lockForHost } from "../storage/data/data-lock.ts";
 import {
   allowFirstStart,
   endFirstStart,
@@ -15,10 +14,10 @@ import {
   isMetadataDirectory,
   isUndecided,
 } from "../storage/data/metadata-directory.ts";
-import { requireNodeSqlite } from "../storage/data/node-version.ts";
 import { formerVoterProblem, markFormerVoter } from "../storage/data/replacement.ts";
+import { requireNodeSqlite } from "../storage/databases/node-version.ts";
 import { openLocalToken } from "../storage/secrets/local-access.ts";
-import { createSocketFolder, flush } from "../storage/secrets/private-files.ts";
+import { flush } from "../storage/secrets/private-files.ts";
 import { watchClock } from "../workerd/clock-watch.ts";
 import { databaseOf, processFolder } from "../workerd/controller-databases.ts";
 import { Recoveries } from "../workerd/recoveries.ts";
@@ -50,6 +49,7 @@ import {
   type RunningController,
   reportsNewerQuorum,
 } from "./recovered-directory.ts";
+import { openSocketFolder } from "./socket-folder.ts";
 import { otherControllers, startUndecided } from "./undecided-start.ts";
 
 /** A failure that a restart does not cure: the operator must change the properties or the directory. */
@@ -64,7 +64,6 @@ export interface StartOptions {
 
 interface Setup {
   readonly file: ControllerFile;
-  readonly document: FormatDocument;
   readonly certificates: Certificates;
 }
 
@@ -84,14 +83,14 @@ export async function startController(
   options: StartOptions,
   writeLine: WriteLine,
 ): Promise<RunningController> {
-  const { file, document, certificates } = await readSetup(path, options, writeLine).catch(
-    (cause: Error) => {
-      throw new PermanentError(cause.message, { cause });
-    },
-  );
+  const { file, certificates } = await readSetup(path, options, writeLine).catch((cause: Error) => {
+    throw new PermanentError(cause.message, { cause });
+  });
   const { metadataDirectory, node, properties, networkWarnings } = file;
   const { nodeId } = node;
   const place = await claimFolder(metadataDirectory, "Stop that controller first.");
+  // Another command may have changed the directory before it was locked.
+  const document = readDocument(file);
   const source = await builtWorker();
   const common = { ...place, nodeId, document, properties, networkWarnings, source };
   const others = otherControllers(file, document);
@@ -142,26 +141,26 @@ async function readSetup(
     if (!file.config.httpAuthenticationRequired && !file.needsLocalToken)
       writeEvent(writeLine, "configuration-warning", { reason: OPEN_API });
   }
-  const document = readDocument(file);
+  // Refuses an unformatted or foreign directory before the lock adds a file to it.
+  readDocument(file);
   for (const reason of [...file.warnings, ...addressWarnings(file)])
     writeEvent(writeLine, "configuration-warning", { reason });
-  return { file, document, certificates };
+  return { file, certificates };
 }
 
-/** Locks the folder of the process until this process exits. `advice` ends the error if it is in use. */
+/** Locks the directory until this process exits. `advice` ends the error if it is in use. */
 export async function claimFolder(
   metadataDirectory: string,
   advice: string,
-): Promise<Pick<CommonOptions, "folder" | "sockets">> {
-  const unlock = lockDataFolder(processFolder(metadataDirectory), advice);
+): Promise<Pick<CommonOptions, "folder" | "sockets" | "lockDescriptor">> {
+  const lock = await lockForHost(metadataDirectory, processFolder(metadataDirectory), advice);
   const folder = realpathSync(processFolder(metadataDirectory));
-  await killLeftProcesses(folder);
-  const socketFolder = createSocketFolder(join(folder, "sockets"));
+  const sockets = openSocketFolder(join(folder, "sockets"));
   process.once("exit", () => {
-    rmSync(socketFolder, { recursive: true, force: true });
-    unlock();
+    sockets.remove();
+    lock.release();
   });
-  return { folder, sockets: socketPaths(socketFolder) };
+  return { folder, sockets: socketPaths(sockets.path), lockDescriptor: lock.descriptor };
 }
 
 /**
@@ -228,7 +227,8 @@ async function supervise(
     writeLine(`controller ${nodeId} cannot open its database: ${workerd.failure}`);
   supervisor.add(PROCESS_NAME, workerd);
   await http.startGateway();
-  const onSetBack = (reason: string): void => {
+  const onSetBack = async (reason: string): Promise<void> => {
+    await workerd.prepareRestart();
     supervisor.restart(PROCESS_NAME, reason);
     http.restartGateway(reason);
   };
@@ -241,7 +241,7 @@ async function supervise(
       const timer = setTimeout(() => void workerd.kill(), MAX_HANDOVER_MS);
       await workerd.resign();
       clearTimeout(timer);
-      await workerd.kill();
+      await workerd.stop();
     },
   };
 }

@@ -11,6 +11,7 @@ import { dialerConfig } from "../network/dialer/dialer-config.ts";
 import { kafkaService, quoted, workerdConfig } from "../workerd/process-config.ts";
 import type { VoterConditions } from "../workerd/recoveries.ts";
 import { Workerd } from "../workerd/workerd.ts";
+import { statusAt } from "./own-status.ts";
 
 /** The paths of the sockets. The host listens on `dialer`, the gateway on `http`, and this process on the others. */
 export type SocketPaths = Readonly<Record<"host" | "http" | "calls" | "kafka" | "dialer", string>>;
@@ -18,6 +19,8 @@ export type SocketPaths = Readonly<Record<"host" | "http" | "calls" | "kafka" | 
 export interface ControllerProcessOptions {
   readonly nodeId: number;
   readonly folder: string;
+  /** See `DirectoryLock`. */
+  readonly lockDescriptor?: number | undefined;
   readonly sockets: SocketPaths;
   /** The source of the Worker. */
   readonly source: string;
@@ -33,6 +36,7 @@ export interface ControllerProcessOptions {
 
 /** A controller reads little at its start, but its disk can be slow. */
 const START_TIMEOUT_MS = 60_000;
+const STATUS_TIMEOUT_MS = 1000;
 /** Reads until the host closes the pipe, which the system does however the host ends. */
 const WATCHDOG = "trap '' HUP INT TERM; read -r _; kill -s KILL $0";
 /** The Worker needs none of these. */
@@ -90,6 +94,13 @@ export class ControllerProcess extends Workerd {
     await super.restart();
     this.#openResignRequest();
     await this.#startController();
+  }
+
+  /** To be called before a running process is restarted. If its controller has caught up, the next one can vote at once. */
+  async prepareRestart(): Promise<void> {
+    const { pid } = this;
+    const status = await statusAt(this.#hostSocket, STATUS_TIMEOUT_MS).catch(() => null);
+    if (status?.isCaughtUp && pid === this.pid) this.onCaughtUp();
   }
 
   #openResignRequest(): void {

@@ -24,6 +24,7 @@ export class GatewayProcess extends Workerd {
     super({
       ...options,
       name: "the gateway",
+      lockDescriptor: undefined,
       sockets: 1,
       socketPaths: [options.sockets.http],
       httpSocket: options.sockets.http,

@@ -1,10 +1,9 @@
 // What `quorate controller` does when `quorate recover` has replaced its directory or its quorum.
 
 import { parseEvent } from "../output/log-event.ts";
-import { killLeftProcesses, lockDataFolder } from "../storage/data/data-lock.ts";
+import { whileLocked } from "../storage/data/data-lock.ts";
 import { isFenced, setFenced } from "../storage/data/meta-properties.ts";
 import { completeReplacement, hasReplacement } from "../storage/data/replacement.ts";
-import { processFolder } from "../workerd/controller-databases.ts";
 
 export interface RunningController {
   /** Resolves with the reason when the controller cannot continue. */
@@ -27,15 +26,9 @@ export async function completeWhileStopped(directory: string): Promise<void> {
   });
 }
 
-/** Runs `action` while no Quorate controller can start in a directory. Throws if one runs. */
+/** Runs `action` while no controller can start in a directory. Throws if one runs. */
 export async function whileStopped<T>(directory: string, action: () => T): Promise<T> {
-  const unlock = lockDataFolder(processFolder(directory), "Stop that controller first.");
-  try {
-    await killLeftProcesses(processFolder(directory));
-    return action();
-  } finally {
-    unlock();
-  }
+  return await whileLocked(directory, "Stop that controller first.", action);
 }
 
 /** Stops the controller when a replacement of its directory is decided, completes that, and continues with the result of `restart`. */

@@ -6,6 +6,8 @@ import type { ControllerEndpoint, OpenedCluster } from "./open-cluster.ts";
 export interface HostOptions {
   /** The locked data folder. */
   readonly data: string;
+  /** See `DirectoryLock`. */
+  readonly lockDescriptor?: number | undefined;
   readonly httpPort: number;
   readonly controllers: readonly ControllerEndpoint[];
   /** Properties of every controller, by Kafka's names. */

@@ -1,6 +1,7 @@
 // One `quorate controller` as a child process of `quorate start --processes`.
 
 import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { endWithHost } from "../controller/controller-process.ts";
 import { parseEvent } from "../output/log-event.ts";
@@ -41,6 +42,7 @@ export class LaunchedController {
     const args = ["--disable-warning=ExperimentalWarning", program, "controller", file];
     // Its own process group: Ctrl-C in the terminal would otherwise end it before the shutdown does.
     const child = spawn(process.execPath, args, { env, detached: true });
+    if (child.pid === undefined) throw (await once(child, "error"))[0];
     this.#child = child;
     endWithHost(child);
     const started = Promise.withResolvers<null>();

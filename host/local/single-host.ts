@@ -22,6 +22,7 @@ export async function startSingleHost(options: HostOptions, workerSource?: strin
   const unusable = Promise.withResolvers<string>();
   const workerd = await startSingleProcess({
     dataPath: folder,
+    lockDescriptor: options.lockDescriptor,
     httpPort: options.httpPort,
     kafkaPorts: new Map(controllers.map(({ id, port }) => [id, port])),
     properties: options.properties,
@@ -55,7 +56,7 @@ export async function startSingleHost(options: HostOptions, workerSource?: strin
     close() {
       supervisor.close();
       endWatch();
-      return workerd.kill();
+      return workerd.stop();
     },
   };
 }

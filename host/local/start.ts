@@ -12,7 +12,7 @@ import {
   readCreatedPort,
   writeCreatedPort,
 } from "../storage/data/created-port.ts";
-import { killLeftProcesses, lockDataFolder } from "../storage/data/data-lock.ts";
+import { lockDataFolder } from "../storage/data/data-lock.ts";
 import { completeReplacement, formerVoterProblem } from "../storage/data/replacement.ts";
 import {
   checkProperties,
@@ -86,24 +86,26 @@ export async function start(
   const startedMs = performance.now();
   checkProperties(options, print);
   const level = options.release === undefined ? null : levelOfRelease(options.release);
-  const unlock = lockDataFolder(options.data);
+  const lock = await lockDataFolder(options.data);
+  if (lock.hasEndedProcesses) print(LEFT_PROCESSES_ENDED);
   const output = new ControllerOutput(printEvent);
   let host: Host | null = null;
   let closeDemo = async (): Promise<void> => {};
   const close = async (): Promise<void> => {
     await closeDemo();
     await host?.close();
-    unlock();
+    lock.release();
   };
   try {
     const data = realpathSync(options.data);
-    const { kafkaPort, endpoints } = await prepare(data, options, print);
+    const { kafkaPort, endpoints } = await prepare(data, options);
     const isRequired = isAuthenticationRequired(localProperties(options.properties));
     if (options.demo && isRequired) throw new Error("--demo needs authentication to be off.");
     const bootstrap = isRequired ? openBootstrapToken(data) : null;
     const hostOptions = {
       ...options,
       data,
+      lockDescriptor: lock.descriptor,
       controllers: endpoints,
       properties: { ...(options.demo && DEMO_PROPERTIES), ...options.properties },
       bootstrap,
@@ -150,7 +152,7 @@ export async function start(
 }
 
 /** Prepares a locked data folder, and returns the endpoints of its controllers. */
-async function prepare(data: string, options: StartOptions, print: (line: string) => void) {
+async function prepare(data: string, options: StartOptions) {
   completeReplacement(data);
   const problem = formerVoterProblem(data);
   if (problem !== null) throw new Error(problem);
@@ -164,7 +166,6 @@ async function prepare(data: string, options: StartOptions, print: (line: string
   }
   checkLayout(data, options.processes);
   checkProtection(data, options.properties);
-  if (await killLeftProcesses(data)) print(LEFT_PROCESSES_ENDED);
   const kafkaPort = choosePort(data, options.kafkaPort);
   const ids = chooseIds(data, options);
   const endpoints = ids.map((id, index) => ({ id, host: LOOPBACK, port: kafkaPort + index }));

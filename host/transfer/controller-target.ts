@@ -4,8 +4,8 @@ import { existsSync, mkdirSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { addressText, type ControllerFile } from "../controller/controller-file.ts";
-import { completeWhileStopped } from "../controller/recovered-directory.ts";
-import { runningProcessOf } from "../storage/data/data-lock.ts";
+import { completeWhileStopped, whileStopped } from "../controller/recovered-directory.ts";
+import { isHostRunning } from "../storage/data/data-lock.ts";
 import { readMetaProperties } from "../storage/data/meta-properties.ts";
 import { METADATA_ENTRIES } from "../storage/data/metadata-directory.ts";
 import { decideReplacement, hasReplacement } from "../storage/data/replacement.ts";
@@ -37,7 +37,9 @@ export function controllerTarget(source: Source, file: ControllerFile): Target {
     async write() {
       const { epoch, accessToken, write } = await newDirectories(source, [self], listenerName);
       mkdirSync(directory, { recursive: true });
-      const aside = decideReplacement(directory, METADATA_ENTRIES, (to) => write(self.id, to));
+      const decide = () =>
+        decideReplacement(directory, METADATA_ENTRIES, (to) => write(self.id, to));
+      const aside = isHostRunning(directory) ? decide() : await whileStopped(directory, decide);
       await completeController(directory);
       const sentences = [
         `Wrote controller ${self.id} with epoch ${epoch}.`,
@@ -53,7 +55,7 @@ export function controllerTarget(source: Source, file: ControllerFile): Target {
 /** Completes a decided replacement, or waits until the running controller has done that. */
 export async function completeController(directory: string): Promise<void> {
   for (let polls = 0; hasReplacement(directory); polls++) {
-    if (runningProcessOf(directory) === null) return await completeWhileStopped(directory);
+    if (!isHostRunning(directory)) return await completeWhileStopped(directory);
     if (polls === MAX_HOST_POLLS) {
       throw new Error(
         `The controller in ${directory} does not take its new data. Stop it, and repeat the command.`,
@@ -64,7 +66,7 @@ export async function completeController(directory: string): Promise<void> {
 }
 
 async function startSentence(file: ControllerFile): Promise<string> {
-  if (runningProcessOf(file.metadataDirectory) === null) return "Start it.";
+  if (!isHostRunning(file.metadataDirectory)) return "Start it.";
   const [address] = file.node.advertisedListeners;
   return await withQuorumProbe(file, async (describe) => {
     for (let polls = 0; polls < MAX_LEADER_POLLS; polls++) {

@@ -70,7 +70,7 @@ export function folderTarget(source: Source, options: FolderOptions, workspace: 
     controllers,
     async write() {
       const { document, epoch, accessToken } = await newRestore(source, controllers, epochs);
-      const aside = install(source, document, options);
+      const aside = await install(source, document, options);
       const kept = aside === null ? "" : ` The former data is in ${aside}.`;
       const message = `Wrote all controllers with epoch ${epoch}.${kept} Start the quorum: quorate start --data ${data}`;
       return { message, accessToken };
@@ -104,9 +104,13 @@ function idsFor(source: Source, { controllerIds, controllers }: FolderOptions): 
 }
 
 /** Returns the folder with the former controllers; null if there were none. */
-function install(source: Source, document: FormatDocument, options: FolderOptions): string | null {
+async function install(
+  source: Source,
+  document: FormatDocument,
+  options: FolderOptions,
+): Promise<string | null> {
   const { data } = options;
-  const unlock = lockDataFolder(data, "Stop the quorum first.");
+  const lock = await lockDataFolder(data, "Stop the quorum first.");
   const ids = document.controllers.map(({ id }) => id);
   try {
     const aside = decideReplacement(data, CLUSTER_ENTRIES, (staging) => {
@@ -123,17 +127,17 @@ function install(source: Source, document: FormatDocument, options: FolderOption
     completeReplacement(data);
     return aside;
   } finally {
-    unlock();
+    lock.release();
   }
 }
 
 /** Completes a decided replacement in the folder of a stopped quorum. */
-export function completeFolder(data: string): void {
-  const unlock = lockDataFolder(data, "Stop the quorum first.");
+export async function completeFolder(data: string): Promise<void> {
+  const lock = await lockDataFolder(data, "Stop the quorum first.");
   try {
     completeReplacement(data);
   } finally {
-    unlock();
+    lock.release();
   }
 }
 

@@ -8,7 +8,7 @@ import { LISTENER_NAME } from "../../src/controller/quorum/membership.ts";
 import { endpointOn } from "../../src/raft/membership/voter-set.ts";
 import type { ControllerFile } from "../controller/controller-file.ts";
 import { explain } from "../output/explain.ts";
-import { runningProcessOf } from "../storage/data/data-lock.ts";
+import { isHostRunning } from "../storage/data/data-lock.ts";
 import { formerControllers } from "./checks.ts";
 import { assessLosses } from "./losses.ts";
 import { requireLostMajority, workingQuorum } from "./quorum-probe.ts";
@@ -62,7 +62,7 @@ export async function readRemains(remains: Remains, workspace: Workspace): Promi
   }
   const candidates = all.filter(({ path }) => use === undefined || isSame(path, use));
   if (candidates.length === 0) throw new Error(`Invalid --use: ${use} is no source with a log.`);
-  const isOwnRunning = file !== null && runningProcessOf(file.metadataDirectory) !== null;
+  const isOwnRunning = file !== null && isHostRunning(file.metadataDirectory);
   const runningIds = all.flatMap(({ isRunning, node }) => (isRunning && node?.id) ?? []);
   const recovery: Recovery = {
     notes: errors,

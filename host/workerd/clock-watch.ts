@@ -15,7 +15,7 @@ const MAX_SET_BACK_MS = 1000;
  */
 export function watchClock(
   baseUrl: string,
-  onSetBack: (reason: string) => void,
+  onSetBack: (reason: string) => void | Promise<void>,
   socketPath?: string,
 ): () => void {
   const agent = new Agent({ keepAlive: true });
@@ -24,8 +24,8 @@ export function watchClock(
     const setBackMs = await askSetBackMs(baseUrl, { agent, socketPath });
     if (isClosed) return;
     if (setBackMs > MAX_SET_BACK_MS)
-      onSetBack(`the clock was set back by ${Math.ceil(setBackMs / 1000)} s`);
-    timer.refresh();
+      await onSetBack(`the clock was set back by ${Math.ceil(setBackMs / 1000)} s`);
+    if (!isClosed) timer.refresh();
   }, INTERVAL_MS);
   return () => {
     isClosed = true;

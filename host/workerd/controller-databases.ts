@@ -19,7 +19,7 @@ export function processesFolder(data: string): string {
   return join(data, "processes");
 }
 
-/** The folder in the metadata directory of `quorate controller`, with the database and the lock. */
+/** The folder in the metadata directory of `quorate controller`, with the database and the sockets. */
 export function processFolder(directory: string): string {
   return join(directory, "quorate");
 }

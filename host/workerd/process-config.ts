@@ -21,6 +21,9 @@ export const UNIQUE_KEY = "quorate-controller";
 /** The variable that says, by controller id, why a database was replaced with an empty one. It can change at each start. */
 export const LOST_STORAGE = "LOST_STORAGE";
 
+/** The variable for `NodeOptions.isStorageComplete`. */
+export const IS_STORAGE_COMPLETE = "IS_STORAGE_COMPLETE";
+
 /** What differs between the hosts, as Cap'n Proto text. */
 interface HostParts {
   /** Bindings that reach workerd as environment variables. The configuration contains only their names. */
@@ -52,7 +55,7 @@ export function workerdConfig(parts: HostParts): string {
   const allBindings = [
     ...storage.bindings,
     '(name = "LOG_LINES_TOGETHER", text = "true")',
-    ...[...Object.keys(secrets), LOST_STORAGE].map(
+    ...[...Object.keys(secrets), LOST_STORAGE, IS_STORAGE_COMPLETE].map(
       (name) => `(name = "${name}", fromEnvironment = "${name}")`,
     ),
     ...parts.bindings,

@@ -12,6 +12,8 @@ import { Workerd } from "./workerd.ts";
 interface SingleProcessOptions {
   /** The folder of the process. */
   dataPath: string;
+  /** See `DirectoryLock`. */
+  lockDescriptor?: number | undefined;
   httpPort: number;
   /** The TCP port of each controller, by id. */
   kafkaPorts: ReadonlyMap<number, number>;

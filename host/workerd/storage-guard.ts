@@ -13,9 +13,10 @@ import {
   lossOf,
   quarantine,
 } from "../storage/databases/quarantine.ts";
+import { hasEveryCommit, mergeWriteAheadLog } from "../storage/databases/write-ahead-log.ts";
 import { databaseOf } from "./controller-databases.ts";
 import { type DatabaseFailure, DatabaseFailures } from "./database-failures.ts";
-import { LOST_STORAGE } from "./process-config.ts";
+import { IS_STORAGE_COMPLETE, LOST_STORAGE } from "./process-config.ts";
 import type { VoterConditions } from "./recoveries.ts";
 
 /** The `lossIfEmpty` of a controller that has been formatted. */
@@ -51,6 +52,7 @@ class Run {
   readonly opened = new Set<number>();
   /** The last damage that has not ended the run, because the quorum could not spare its controller. */
   tolerated: DatabaseFailure | null = null;
+  isCaughtUp = false;
 }
 
 export class StorageGuard {
@@ -65,14 +67,42 @@ export class StorageGuard {
 
   /** Prepares the databases for a start, and returns the variables for the process. Throws if the folder is unusable. */
   beforeStart(): Record<string, string> {
-    const { controllerIds, recoveries } = this.#options;
+    const { folder, controllerIds, recoveries } = this.#options;
+    const wasCaughtUp = this.#run.isCaughtUp;
     this.#run = new Run();
     for (const id of controllerIds) recoveries.set(id, "other");
     const notices = controllerIds.flatMap((id) => {
       const detail = this.#prepare(id);
       return detail === null ? [] : [[id, detail]];
     });
-    return { [LOST_STORAGE]: JSON.stringify(Object.fromEntries(notices)) };
+    const isComplete =
+      wasCaughtUp && controllerIds.every((id) => hasEveryCommit(databaseOf(folder, id)));
+    return {
+      [LOST_STORAGE]: JSON.stringify(Object.fromEntries(notices)),
+      ...(isComplete && { [IS_STORAGE_COMPLETE]: "true" }),
+    };
+  }
+
+  /** The controllers of this run have caught up with a leader, so they lack nothing that an earlier run has acknowledged. */
+  onCaughtUp(): void {
+    this.#run.isCaughtUp = true;
+  }
+
+  /** To be called when the process has ended for a shutdown. Damaged files stay unchanged, for the next start to find. */
+  afterStop(): void {
+    const { opened, tolerated } = this.#run;
+    this.#run = new Run();
+    for (const id of opened) {
+      if (this.#found.has(id) || tolerated?.controllerId === id) continue;
+      const database = databaseOf(this.#options.folder, id);
+      try {
+        if (databaseDamage(database) === null) mergeWriteAheadLog(database);
+      } catch (error) {
+        this.#options.print(
+          `controller ${id} keeps its write-ahead log: ${(error as Error).message}`,
+        );
+      }
+    }
   }
 
   /** Reads a line of the output. Returns the reason if the process must be ended and started again. */

@@ -1,6 +1,7 @@
 // One workerd process that serves the configuration in a folder.
 
 import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
@@ -28,6 +29,8 @@ export interface WorkerdOptions {
   /** What runs in the process, for error messages: "controller 1". */
   readonly name: string;
   readonly folder: string;
+  /** See `DirectoryLock`. */
+  readonly lockDescriptor?: number | undefined;
   /** The number of sockets in the configuration. */
   readonly sockets: number;
   readonly httpSocket: HttpSocket;
@@ -117,6 +120,17 @@ export class Workerd {
     await this.#closed;
   }
 
+  /** Ends the process for a shutdown, and merges the write-ahead logs into the intact databases. */
+  async stop(): Promise<void> {
+    await this.kill();
+    this.#guard.afterStop();
+  }
+
+  /** See `StorageGuard.onCaughtUp`. */
+  protected onCaughtUp(): void {
+    this.#guard.onCaughtUp();
+  }
+
   /** Ends the process if its database is damaged, and the other voters can spare it by now. */
   reconsiderDamage(): void {
     this.#endReason ??= this.#guard.reconsider();
@@ -131,7 +145,7 @@ export class Workerd {
     writeWorkerdFiles(this.#options);
     const notices = this.#guard.beforeStart();
     this.#endReason = null;
-    const { inspectorPort } = this.#options;
+    const { inspectorPort, lockDescriptor } = this.#options;
     const flags =
       inspectorPort === undefined ? [] : [`--inspector-addr=${LOOPBACK}:${inspectorPort}`];
     const child = withPrivateUmask(() =>
@@ -140,12 +154,18 @@ export class Workerd {
         ["serve", "--control-fd=3", ...flags, resolve(folder, configFile), "config"],
         // Its own process group: Ctrl-C in the terminal would otherwise end it before the shutdown does.
         {
-          stdio: ["ignore", "pipe", "pipe", "pipe"],
+          stdio: ["ignore", "pipe", "pipe", "pipe", lockDescriptor ?? "ignore"],
           detached: true,
-          env: { ...process.env, ...secrets, ...notices },
+          // workerd does not start in a working directory that was deleted.
+          cwd: "/",
+          env: { ...process.env, PWD: "/", ...secrets, ...notices },
         },
       ),
     );
+    if (child.pid === undefined) {
+      const [cause] = await once(child, "error");
+      throw new Error(`Cannot start ${name}: ${cause}`, { cause });
+    }
     this.#child = child;
     this.#closed = new Promise((closed) => child.once("close", closed));
     endWithThisProcess(child);

@@ -123,6 +123,7 @@ export class QuorumNode implements OpenNode {
     this.#controllerId = controllerId;
     this.#peerCalls = new PeerCalls(controllerId, this.#peerMessages.apachePeers);
     this.#prng = new Prng(seed);
+    let { isStorageComplete } = options;
     this.#storage = new NodeStorage({
       controllerId,
       database,
@@ -131,7 +132,8 @@ export class QuorumNode implements OpenNode {
       faults: this.#faults,
       peerMessages: this.#peerMessages,
       clones: this.#clones,
-      open: (stores, damage, openedMs) => this.#open(stores, { damage, isRestart: true }, openedMs),
+      open: (stores, damage, openedMs) =>
+        this.#open(stores, { damage, isRestart: true, isStorageComplete }, openedMs),
     });
     this.#calls = new NodeCalls({
       controllerId,
@@ -145,6 +147,8 @@ export class QuorumNode implements OpenNode {
       onFormatted: (stores, atMs) => this.#open(stores, { damage: null, isRestart: false }, atMs),
     });
     this.#storage.start(options.damage ?? null, options.lostStorage ?? null, nowMs);
+    // Only a repair opens the storage again.
+    isStorageComplete = false;
   }
 
   get parts(): ControllerParts | null {
@@ -286,7 +290,7 @@ export class QuorumNode implements OpenNode {
 
   #open(
     stores: NodeStores,
-    start: Pick<BuildOptions, "damage" | "isRestart">,
+    start: Pick<BuildOptions, "damage" | "isRestart" | "isStorageComplete">,
     nowMs: number,
   ): void {
     this.#origin.store(stores.formats);

@@ -61,6 +61,8 @@ export interface BuildOptions {
   readonly damage: Damage | null;
   /** False for a controller that was just formatted. */
   readonly isRestart: boolean;
+  /** See `NodeOptions`. */
+  readonly isStorageComplete?: boolean | undefined;
   readonly origin: QuorumOrigin;
   readonly nowMs: number;
 }
@@ -91,7 +93,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   const storage = { log, snapshots, guard, clock, elections: stores.elections };
   const isApache = (id: number): boolean => apachePeers.has(id);
   const hasMoved = (): boolean => options.clones.hasMoved;
-  const start = { prng, nowMs, isApache, hasMoved, ...startWaits(settings, options.isRestart) };
+  const start = { prng, nowMs, isApache, hasMoved, ...startWaits(settings, options) };
   const replica: Replica = new Replica({ ...replicaSettings(settings), ...storage, ...start });
   const metadata = new LocalMetadata(log, replica);
   apachePeers.update({ settings, replica, metadata }, nowMs);
@@ -163,10 +165,13 @@ function observerGuard(
   });
 }
 
-function startWaits({ document, config }: Settings, isRestart: boolean) {
+function startWaits(
+  { document, config }: Settings,
+  { isRestart, isStorageComplete }: BuildOptions,
+) {
   // A controller that was formatted alone may replace a voter whose disk is lost.
   const mayHaveLost = isRestart || document.node !== undefined;
-  const startWaitMs = mayHaveLost ? config.startWaitMs : 0;
+  const startWaitMs = mayHaveLost && !isStorageComplete ? config.startWaitMs : 0;
   // The longest pause between the requests of a voter that looks for a leader.
   const silenceMs = 2.5 * config.timing.electionBackoffMaxMs;
   return { startWaitMs, soleStartWaitMs: Math.min(startWaitMs, silenceMs) };

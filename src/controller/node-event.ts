@@ -173,6 +173,8 @@ export interface NodeOptions {
    * voters, and refuses to be formatted.
    */
   lostStorage?: string | undefined;
+  /** The host has verified that the database has every vote and record that this voter has acknowledged, so it needs no start wait. */
+  isStorageComplete?: boolean | undefined;
 }
 
 /** Creates a node on its database, which may be empty. */

@@ -2,7 +2,6 @@
 
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
-import { join } from "node:path";
 import { vi } from "vitest";
 
 const CHANGES = ["renameSync", "rmSync", "writeFileSync"] as const;
@@ -29,11 +28,6 @@ export async function crashAt(
   } finally {
     for (const spy of spies) spy.mockRestore();
     syncBuiltinESMExports();
-  }
-  // The locks of an ended process count for nothing, but this one still runs.
-  for (const path of fs.globSync("*/{lock,writer}", { cwd: folder })) {
-    const text = fs.readFileSync(join(folder, path), "utf8");
-    if (text.startsWith(`${process.pid} `)) fs.writeFileSync(join(folder, path), "");
   }
   return steps > step;
 }

@@ -4,7 +4,17 @@ import { findProgram } from "../../harness/programs.ts";
 import { isLongRun } from "../layers.ts";
 
 const PROGRAMS = ["cc", "git", "openssl"];
-const PROGRAMS_OF_LONG_TESTS = ["bash", "ip", "nft", "nsenter", "script", "tar", "unshare", "zsh"];
+const PROGRAMS_OF_LONG_TESTS = [
+  "bash",
+  "flock",
+  "ip",
+  "nft",
+  "nsenter",
+  "script",
+  "tar",
+  "unshare",
+  "zsh",
+];
 
 export function setup(): void {
   const programs = isLongRun() ? [...PROGRAMS, ...PROGRAMS_OF_LONG_TESTS] : PROGRAMS;

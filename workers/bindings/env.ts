@@ -94,6 +94,8 @@ export interface Env {
   LOG_LINES_TOGETHER?: string;
   /** A JSON object that says, by controller id, why a local host has replaced a database with an empty one. */
   LOST_STORAGE?: string;
+  /** "true" for `NodeOptions.isStorageComplete` at the first start of the controller in this process. */
+  IS_STORAGE_COMPLETE?: string | null;
   /** The format document of a controller that was formatted alone, as JSON (`NodeOptions.document`). */
   FORMAT_DOCUMENT?: string;
   /** How the listeners of `quorate controller` are open to the network, for `quorate doctor`. */

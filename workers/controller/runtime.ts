@@ -62,6 +62,8 @@ const MAX_PENDING_WITH_HEARTBEATS = 3072;
 
 export interface RuntimeOptions {
   readonly createNode: NodeFactory;
+  /** See `NodeOptions`. */
+  readonly isStorageComplete?: boolean;
   /** Performs `find-added-controllers`. Null after a failure. */
   findAdded(): Promise<NodeEvent | null>;
   /** Called in the turn in which the runtime has ended. */
@@ -140,6 +142,7 @@ export class Runtime implements ConnectionHandler {
       isolateMemory,
       faultCounts: this.#faults.counts,
       damage: this.#faults.takeDamage(),
+      isStorageComplete: runtimeOptions.isStorageComplete,
       lostStorage: lostStorageOf(env, this.#controllerId),
       document: env.FORMAT_DOCUMENT === undefined ? undefined : JSON.parse(env.FORMAT_DOCUMENT),
     };

@@ -17,10 +17,12 @@ export function startRuntime(ctx: DurableObjectState, env: Env, options: Runtime
   const controllerId = controllerIdOfName(ctx.id.name);
   const faults = hostFaultsOf(controllerId, clusterKeyOf(env));
   try {
-    if (faults.onStart(Date.now())) {
+    const isRestart = faults.onStart(Date.now());
+    if (isRestart) {
       void writeProbe(ctx.storage, controllerId).then(() => faults.onWritten(Date.now()));
     }
-    return new ProbedRuntime(ctx, env, options);
+    const isStorageComplete = !isRestart && env.IS_STORAGE_COMPLETE === "true";
+    return new ProbedRuntime(ctx, env, { ...options, isStorageComplete });
   } catch (error) {
     if (error instanceof UnsupportedStorageError)
       logLine("storage-unsupported", { controllerId, reason: error.message });

@@ -1,13 +1,11 @@
 // Whether the controller of a container is ready. A rolling update may stop the next voter only when this one can take its place in
 // a majority. `/readyz` cannot tell that, because it describes the quorum.
 
-import { get } from "node:http";
 import { join, resolve } from "node:path";
-import { text } from "node:stream/consumers";
 import type { ControllerStatus } from "../../../src/controller/api/controller-status.ts";
 import { nodeConfig } from "../../../src/controller/properties/node-config.ts";
-import { STATUS_PATH } from "../../../workers/bindings/host-paths.ts";
 import { resolveConfigProviders } from "../config-providers.ts";
+import { statusAt } from "../own-status.ts";
 import { containerProperties, type Variables } from "./variables.ts";
 
 export interface Health {
@@ -28,7 +26,9 @@ export async function containerHealth(variables: Variables): Promise<Health> {
     if (!properties.has("process.roles"))
       return { isAlive: true, isReady: true, sentence: "This container has no controller." };
     const { metadataLogDir } = nodeConfig(resolveConfigProviders(properties));
-    return healthOf(await statusAt(join(resolve(metadataLogDir), "quorate/sockets/host.sock")));
+    return healthOf(
+      await statusAt(join(resolve(metadataLogDir), "quorate/sockets/host.sock"), TIMEOUT_MS),
+    );
   } catch (error) {
     const sentence = `The controller does not respond: ${(error as Error).message}`;
     return { isAlive: false, isReady: false, sentence };
@@ -45,14 +45,4 @@ function healthOf(status: ControllerStatus): Health {
   if (!isCaughtUp) return health(false, `has not caught up. Its log ends at ${logEndOffset}`);
   if (!isVoter) return health(false, "is no voter. See docs/operating/voters.md");
   return health(true, role === "leader" ? "leads" : `follows controller ${leaderId}`);
-}
-
-function statusAt(socketPath: string): Promise<ControllerStatus> {
-  return new Promise<string>((resolved, rejected) => {
-    get({ socketPath, path: STATUS_PATH, signal: AbortSignal.timeout(TIMEOUT_MS) }, (response) => {
-      const settle =
-        response.statusCode === 200 ? resolved : (body: string) => rejected(new Error(body));
-      text(response).then(settle, rejected);
-    }).on("error", rejected);
-  }).then(JSON.parse);
 }

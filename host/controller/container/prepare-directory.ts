@@ -15,7 +15,7 @@ import { type FormatOptions, format } from "../../storage/format/format.ts";
 import { parseInitialControllers } from "../../storage/format/initial-controllers.ts";
 import { processFolder } from "../../workerd/controller-databases.ts";
 import { type ControllerFile, readControllerFile } from "../controller-file.ts";
-import { completeWhileStopped } from "../recovered-directory.ts";
+import { completeWhileStopped, whileStopped } from "../recovered-directory.ts";
 
 export interface DirectoryOptions extends Pick<FormatOptions, "releaseVersion"> {
   readonly clusterId?: string;
@@ -61,7 +61,8 @@ export async function prepareDirectory(
     },
     () => undefined,
   );
-  if (options.newCluster === "false" && isUndecided(directory)) endFirstStart(directory);
+  if (options.newCluster === "false" && isUndecided(directory))
+    await whileStopped(directory, () => endFirstStart(directory));
   if (meta === null) writeEvent(writeLine, "directory-formatted", { directory });
 }
 

@@ -15,6 +15,8 @@ import { AUTHENTICATION_REQUIRED } from "../../../workers/gateway/auth/access.ts
 import { startSecuredDialer } from "../../network/dialer/dialer.ts";
 import { parseEvent } from "../../output/log-event.ts";
 import { type WriteLine, writeEvent } from "../../output/write-event.ts";
+import { whileLocked } from "../../storage/data/data-lock.ts";
+import { LOCK_FILE } from "../../storage/data/kernel-lock.ts";
 import { FOLLOWER_FILE } from "../../storage/data/metadata-directory.ts";
 import { localProperties, openLocalToken } from "../../storage/secrets/local-access.ts";
 import { createPrivateFolder, writeDurableFile } from "../../storage/secrets/private-files.ts";
@@ -45,6 +47,7 @@ export interface RunningFollower extends RunningController {
   readonly data: string;
 }
 
+const OTHER_FOLDER = "Use --data for another folder.";
 const PROCESS_NAME = "workerd";
 
 const FOLLOWER_PROPERTIES = {
@@ -68,8 +71,9 @@ export async function startFollower(
   const data = resolve(options.data);
   const properties = propertiesOf(options);
   const security = await readSecurity(options.commandConfig, writeLine);
-  const storedId = openDataFolder(data, options.clusterId);
-  const place = await claimFolder(data, "Use --data for another folder.");
+  await createDataFolder(data);
+  const place = await claimFolder(data, OTHER_FOLDER);
+  const storedId = storedClusterId(data, options.clusterId);
   await startSecuredDialer(place.sockets.dialer, { ...security, filter: readOnlyFilter });
   const expectedId = storedId ?? options.clusterId;
   const clusterId = await checkCluster(
@@ -122,17 +126,23 @@ function propertiesOf({ property, bootstrapController }: FollowOptions): Record<
   return properties;
 }
 
-/** Returns the id of the cluster whose copy the folder has. Throws for a folder with other content. */
-function openDataFolder(data: string, givenId: string | undefined): string | undefined {
+/** Marks an empty folder as that of a follower. Throws for a folder with other content. */
+async function createDataFolder(data: string): Promise<void> {
   const path = join(data, FOLLOWER_FILE);
   createPrivateFolder(data);
-  if (!existsSync(path)) {
-    if (readdirSync(data).some((name) => !name.startsWith(FOLLOWER_FILE) && name !== "lost+found"))
-      throw new Error(
-        `${data} is not empty, and belongs to no follower. Use --data for another folder.`,
-      );
-    writeDurableFile(path, "{}");
-  }
+  if (existsSync(path)) return;
+  const isForeign = (name: string): boolean =>
+    !name.startsWith(FOLLOWER_FILE) && ![LOCK_FILE, "lost+found"].includes(name);
+  if (readdirSync(data).some(isForeign))
+    throw new Error(`${data} is not empty, and belongs to no follower. ${OTHER_FOLDER}`);
+  await whileLocked(data, OTHER_FOLDER, () => {
+    if (!existsSync(path)) writeDurableFile(path, "{}");
+  });
+}
+
+/** Returns the id of the cluster whose copy the folder has. Throws if it differs from `givenId`. */
+function storedClusterId(data: string, givenId: string | undefined): string | undefined {
+  const path = join(data, FOLLOWER_FILE);
   const { clusterId }: { clusterId?: string } = JSON.parse(readFileSync(path, "utf8"));
   if (clusterId === undefined || clusterId === (givenId ?? clusterId)) return clusterId;
   throw new Error(`${data} has a copy of the cluster ${clusterId}. Use --data for another folder.`);
@@ -186,7 +196,7 @@ async function supervise(
     async stop() {
       endWatch();
       supervisor.close();
-      await Promise.all([workerd.kill(), http.stop()]);
+      await Promise.all([workerd.stop(), http.stop()]);
     },
   };
 }

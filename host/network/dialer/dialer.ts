@@ -65,6 +65,8 @@ export async function startSecuredDialer(path: string, security: Security): Prom
     worker.on("error", () => {}).on("close", () => sockets.delete(worker));
     serve(worker, security).catch(() => worker.destroy());
   });
+  // A failed accept, for example without a free descriptor, must not end the process.
+  server.on("error", () => {});
   rmSync(path, { force: true });
   await once(
     withPrivateUmask(() => server.listen(path)),

@@ -1,13 +1,20 @@
-// Locks a data folder for one quorum. Two quorums on one folder would run the same voters twice, which breaks consensus.
+// Gives each data folder and metadata directory one writer. Two would run the same voter twice, which corrupts its log.
 
 import { existsSync, readdirSync, realpathSync, rmSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
-import { processFolder } from "../../workerd/controller-databases.ts";
+import {
+  launchedDirectory,
+  processesFolder,
+  processFolder,
+} from "../../workerd/controller-databases.ts";
 import { createPrivateFolder, makePrivate } from "../secrets/private-files.ts";
-import { isMetadataDirectory } from "./metadata-directory.ts";
+import { controllerIdsOf } from "./controller-ids.ts";
+import { type DirectoryLock, isLocked, LOCK_FILE, tryLock } from "./kernel-lock.ts";
+import { hasApacheLog, isMetadataDirectory } from "./metadata-directory.ts";
 import {
   identityOf,
+  isInOwnNamespace,
   recordedProcess,
   recordProcess,
   runningProcesses,
@@ -21,10 +28,13 @@ export const CLUSTER_ENTRIES = [
   "kafka-port",
   "protection",
 ];
+/** Names the host that has locked a folder. It remains after a crash, so it counts only together with the lock. */
+const PID_FILE = "pid";
 /** What the commands create in a data folder. */
 const OWN_ENTRIES = [
   ...CLUSTER_ENTRIES,
-  "lock",
+  LOCK_FILE,
+  PID_FILE,
   "formatting",
   "bootstrap-token",
   "restoring",
@@ -35,70 +45,146 @@ const WRITABLE_BY_OTHERS = 0o022;
 
 const POLL_MS = 20;
 const MAX_POLLS = 1500;
+/** Another command can hold the lock for a moment, and so do the children of a killed host while they exit. */
+const LOCK_ATTEMPTS = 30;
+const LOCK_RETRY_MS = 100;
 
-/** Locks a data folder for this process and makes it private; returns the function that unlocks it. */
-export function lockDataFolder(
+export interface FolderLock extends DirectoryLock {
+  /** Whether a killed host had left workerd processes behind, which are ended now. */
+  readonly hasEndedProcesses: boolean;
+}
+
+/** Creates and locks a data folder of `quorate start`, and makes it private. `advice` ends the error if it is in use. */
+export async function lockDataFolder(
   folder: string,
   advice = "Use --data for another folder.",
-): () => void {
+): Promise<FolderLock> {
   if (isMetadataDirectory(folder)) {
     throw new Error(
       `${folder} is the metadata directory of one controller, but this command needs all voters. See docs/operating/machines.md.`,
     );
   }
   createPrivateFolder(folder);
-  const path = resolve(folder, "lock");
-  const owner = recordedProcess(path);
-  if (owner !== null) {
-    throw new Error(`Data folder ${folder} is in use by process ${owner}. ${advice}`);
+  return await lockForHost(folder, folder, advice);
+}
+
+/** Locks `directory` for a process that runs controllers in `ownFolder`, which it creates and makes private. */
+export async function lockForHost(
+  directory: string,
+  ownFolder: string,
+  advice: string,
+): Promise<FolderLock> {
+  if (existsSync(ownFolder)) requireUnshared(ownFolder);
+  const lock = await lockDirectory(directory, advice);
+  const pidFile = resolve(ownFolder, PID_FILE);
+  try {
+    createPrivateFolder(ownFolder);
+    restrictAccess(ownFolder);
+    recordProcess(pidFile, process.pid);
+  } catch (error) {
+    lock.release();
+    throw error;
   }
-  restrictAccess(folder);
-  recordProcess(path, process.pid);
-  return () => rmSync(path, { force: true });
+  const release = (): void => {
+    try {
+      if (recordedProcess(pidFile) === process.pid) rmSync(pidFile);
+    } finally {
+      lock.release();
+    }
+  };
+  return { ...lock, release };
+}
+
+/** Runs `action` as the only writer of an existing directory. `advice` ends the error if it is in use. */
+export async function whileLocked<T>(
+  directory: string,
+  advice: string,
+  action: () => T | Promise<T>,
+): Promise<T> {
+  const lock = await lockDirectory(directory, advice);
+  try {
+    return await action();
+  } finally {
+    lock.release();
+  }
+}
+
+async function lockDirectory(directory: string, advice: string): Promise<FolderLock> {
+  // A host records its id before it starts workerd, so this order cannot mistake the children of a new host for left ones.
+  const workerd = workerdProcessesOf(directory);
+  const left = hasPidFile(directory) && recordedHost(directory) === null ? workerd : [];
+  await killProcesses(left);
+  for (let attempt = 1; ; attempt++) {
+    const lock = tryLock(directory);
+    if (lock !== null) return { ...lock, hasEndedProcesses: left.length > 0 };
+    if (attempt === LOCK_ATTEMPTS || recordedHost(directory) !== null)
+      throw inUseError(directory, advice);
+    await wait(LOCK_RETRY_MS);
+  }
 }
 
 /** Throws if a quorum runs on the folder, or a controller that a killed start has left behind. */
 export function requireStopped(folder: string, advice = "Stop the quorum first."): void {
   if (!existsSync(folder)) return;
-  const pid = runningProcessOf(folder) ?? workerdProcessesOf(folder)[0]?.pid;
-  if (pid === undefined) return;
-  throw new Error(`Data folder ${folder} is in use by process ${pid}. ${advice}`);
+  const launched = existsSync(processesFolder(folder))
+    ? controllerIdsOf(folder).map((id) => launchedDirectory(folder, id))
+    : [];
+  if ([folder, ...launched].some(isHostRunning) || workerdProcessesOf(folder).length > 0)
+    throw inUseError(folder, advice);
 }
 
-/** The process that has locked a data folder or a metadata directory; null if there is none. */
-export function runningProcessOf(folder: string): number | null {
+/** Whether Quorate controllers run on a data folder or a metadata directory, also in another container. */
+export function isHostRunning(folder: string): boolean {
+  return hasPidFile(folder) && !hasApacheLog(folder) && isLocked(folder);
+}
+
+function inUseError(folder: string, advice: string): Error {
+  const pid = recordedHost(folder) ?? workerdProcessesOf(folder)[0]?.pid;
+  const owner =
+    pid === undefined ? "another process, possibly in another container" : `process ${pid}`;
+  return new Error(`Data folder ${folder} is in use by ${owner}. ${advice}`);
+}
+
+function pidFilesOf(folder: string): string[] {
+  return [resolve(folder, PID_FILE), resolve(processFolder(folder), PID_FILE)];
+}
+
+function hasPidFile(folder: string): boolean {
+  return pidFilesOf(folder).some(existsSync);
+}
+
+/** Null if the host has ended, or runs in another container. */
+function recordedHost(folder: string): number | null {
   return (
-    recordedProcess(resolve(folder, "lock")) ??
-    recordedProcess(resolve(processFolder(folder), "lock"))
+    pidFilesOf(folder)
+      .map(recordedProcess)
+      .find((pid) => pid !== null) ?? null
   );
 }
 
-/** A folder that also has other contents, such as a home folder, keeps its own mode. */
-function restrictAccess(folder: string): void {
-  const names = readdirSync(folder);
-  const own = names.filter((name) => OWN_ENTRIES.includes(name));
-  const isDedicated = own.length === names.length;
+function isDedicated(folder: string): boolean {
+  return readdirSync(folder).every((name) => OWN_ENTRIES.includes(name));
+}
+
+function requireUnshared(folder: string): void {
   const { mode, uid } = statSync(folder);
   // Windows has no user ids. Root owns the mount points of volumes.
   const userId = process.getuid?.();
   const isShared =
-    (uid !== userId && uid !== 0) || (!isDedicated && (mode & WRITABLE_BY_OTHERS) !== 0);
+    (uid !== userId && uid !== 0) || (!isDedicated(folder) && (mode & WRITABLE_BY_OTHERS) !== 0);
   if (userId !== undefined && isShared) {
     throw new Error(
       `Other users can write to the data folder ${folder}. Use --data for a folder of your own, or a new one.`,
     );
   }
-  if (isDedicated && uid === userId) makePrivate(realpathSync(folder));
-  else for (const name of own) makePrivate(resolve(folder, name));
 }
 
-/**
- * Kills the controller processes of a locked data folder, which a killed start has left behind. Returns whether there were any.
- */
-export async function killLeftProcesses(folder: string): Promise<boolean> {
-  const left = workerdProcessesOf(folder);
-  await killProcesses(left);
-  return left.length > 0;
+/** A folder that also has other contents, such as a home folder, keeps its own mode. */
+function restrictAccess(folder: string): void {
+  const own = readdirSync(folder).filter((name) => OWN_ENTRIES.includes(name));
+  if (isDedicated(folder) && statSync(folder).uid === process.getuid?.())
+    makePrivate(realpathSync(folder));
+  else for (const name of own) makePrivate(resolve(folder, name));
 }
 
 /** See `identityOf`. */
@@ -128,13 +214,13 @@ function kill(pid: number): void {
   }
 }
 
-/** The workerd processes with a configuration in the data folder. */
+/** The workerd processes with a configuration in the data folder. In another container the same path can be another folder. */
 export function workerdProcessesOf(folder: string): KnownProcess[] {
   const start = `${realpathSync(folder)}/`;
   return runningProcesses()
-    .filter(({ command }) => {
+    .filter(({ pid, command }) => {
       const config = /workerd serve --control-fd=3 (?:--\S+ )*(.+) config$/.exec(command)?.[1];
-      return config?.startsWith(start);
+      return config?.startsWith(start) && isInOwnNamespace(pid);
     })
     .map(({ pid }) => ({ pid, identity: identityOf(pid) }));
 }

@@ -10,14 +10,14 @@ import {
   makePrivate,
   writeDurableFile,
 } from "../secrets/private-files.ts";
-import { recordedProcess, recordProcess } from "./running-processes.ts";
+import { LOCK_FILE, tryLock } from "./kernel-lock.ts";
 
 const STAGING = "restoring";
 const DECIDED = "restored";
 /** In `DECIDED` until the former entries have moved. Its lines are their new folder, and their paths. */
 const JOURNAL = "set-aside";
-/** The lock of `STAGING`: that of the folder may belong to a running controller. It stays until the replacement is complete. */
-const WRITER = "writer";
+/** In `DECIDED` until the replacement is complete. */
+const INCOMPLETE = "incomplete";
 /** Keeps the controllers of a folder from starting. */
 const FORMER_VOTER = "former-voter";
 
@@ -31,33 +31,37 @@ export function decideReplacement(
   write: (staging: string) => void,
 ): string | null {
   const staging = join(folder, STAGING);
-  const writer = recordedProcess(join(staging, WRITER));
-  if (writer !== null)
-    throw new Error(`Process ${writer} is replacing the controllers in ${folder}.`);
+  createPrivateFolder(staging);
+  // The lock of the folder itself may belong to a running controller.
+  const lock = tryLock(staging);
+  if (lock === null) throw new Error(`Another process is replacing the controllers in ${folder}.`);
   const time = new Date().toISOString().replaceAll(/[-:]|\..*/g, "");
   const aside = join("replaced", `${time}-${randomBytes(3).toString("hex")}`);
   const former = [...entries, FORMER_VOTER];
   const hasFormer = former.some((entry) => existsSync(join(folder, entry)));
   try {
-    rmSync(staging, { recursive: true, force: true });
-    createPrivateFolder(staging);
-    recordProcess(join(staging, WRITER), process.pid);
+    for (const name of readdirSync(staging))
+      if (name !== LOCK_FILE) rmSync(join(staging, name), { recursive: true, force: true });
+    writeDurableFile(join(staging, INCOMPLETE), "");
     write(staging);
     writeDurableFile(join(staging, JOURNAL), [aside, ...former].join("\n"));
     makePrivate(staging);
     flushAll(staging);
     if (!hasReplacement(folder)) rmSync(join(folder, DECIDED), { recursive: true, force: true });
     renameSync(staging, join(folder, DECIDED));
-    for (const changed of [folder, dirname(folder)]) flush(changed);
-  } finally {
+  } catch (error) {
     rmSync(staging, { recursive: true, force: true });
+    throw error;
+  } finally {
+    lock.release();
   }
+  for (const changed of [folder, dirname(folder)]) flush(changed);
   return hasFormer ? join(folder, aside) : null;
 }
 
 /** Whether a replacement is decided and not complete. The folder may then have parts of both. */
 export function hasReplacement(folder: string): boolean {
-  return existsSync(join(folder, DECIDED, WRITER));
+  return existsSync(join(folder, DECIDED, INCOMPLETE));
 }
 
 /** Completes a decided replacement, if there is one. The caller holds the lock, and runs no controller. */
@@ -74,7 +78,7 @@ export function completeReplacement(folder: string): void {
     flush(decided);
   }
   for (const name of readdirSync(decided))
-    if (name !== WRITER) move(join(decided, name), join(folder, name));
+    if (name !== INCOMPLETE && name !== LOCK_FILE) move(join(decided, name), join(folder, name));
   rmSync(decided, { recursive: true });
   flush(folder);
 }
@@ -93,7 +97,7 @@ export function formerVoterProblem(folder: string): string | null {
   return `${folder} belongs to a quorum that a recovery or a restore has replaced, and cannot start again. See "A former voter returns" in docs/operating/runbook.md.`;
 }
 
-/** Merges a folder with an existing one, which has the lock and the sockets of the host. */
+/** Merges a folder with an existing one, which has the sockets of the host. */
 function move(from: string, to: string): void {
   if (statSync(to, { throwIfNoEntry: false })?.isDirectory()) {
     for (const name of readdirSync(from)) move(join(from, name), join(to, name));
@@ -106,6 +110,6 @@ function move(from: string, to: string): void {
 
 function flushAll(folder: string): void {
   for (const name of readdirSync(folder, { recursive: true, encoding: "utf8" }))
-    flush(join(folder, name));
+    if (name !== LOCK_FILE) flush(join(folder, name));
   flush(folder);
 }

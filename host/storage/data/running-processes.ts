@@ -1,7 +1,7 @@
 // Finds processes of this machine: the owner of a data folder, and controller processes that a killed start has left behind.
 
 import { execFileSync } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { writePrivateFile } from "../secrets/private-files.ts";
 
 const isLinux = process.platform === "linux";
@@ -59,6 +59,15 @@ export function runningProcesses(): RunningProcess[] {
       const [, pid, command = ""] = /^ *(\d+) +(.*?) *$/.exec(line) ?? [];
       return { pid: Number(pid), command };
     });
+}
+
+/** False for a process in a container with its own process ids, and for one that has exited or belongs to another user. */
+export function isInOwnNamespace(pid: number): boolean {
+  try {
+    return !isLinux || readlinkSync(`/proc/${pid}/ns/pid`) === readlinkSync("/proc/self/ns/pid");
+  } catch {
+    return false;
+  }
 }
 
 /** Empty when the process has exited. */

@@ -6,8 +6,9 @@
 // previous one is on disk. So a frame that continues the checksum of a commit frame proves that everything up to that commit
 // was once valid.
 
-import { closeSync, existsSync, openSync, readSync } from "node:fs";
+import { closeSync, existsSync, openSync, readFileSync, readSync } from "node:fs";
 import { endianness } from "node:os";
+import { loadNodeSqlite } from "./node-version.ts";
 
 const HEADER_BYTES = 32;
 const FRAME_HEADER_BYTES = 24;
@@ -16,6 +17,8 @@ const MAGIC = 0x377f0682;
 const DEFAULT_PAGE_BYTES = 4096;
 /** The smallest unit that a disk writes as a whole. */
 const SECTOR_BYTES = 512;
+/** Of the number of committed frames in the index (mxFrame in https://sqlite.org/walformat.html). */
+const FRAME_COUNT_POSITION = 16;
 
 type Checksum = readonly [number, number];
 
@@ -40,6 +43,45 @@ export function writeAheadLogDamage(databasePath: string): string | null {
     return findDamage(file);
   } finally {
     closeSync(file);
+  }
+}
+
+/**
+ * Whether every transaction that the last process has committed is valid, including the last one. SQLite counts the committed frames
+ * in an index that it never flushes, so the result is only meaningful if the machine has kept running since that process.
+ */
+export function hasEveryCommit(databasePath: string): boolean {
+  const [logPath, indexPath] = [`${databasePath}-wal`, `${databasePath}-shm`];
+  if (!existsSync(logPath) || !existsSync(indexPath)) return false;
+  const index = readFileSync(indexPath);
+  if (index.length < FRAME_COUNT_POSITION + 4) return false;
+  const frameCount = index[`readUInt32${endianness()}`](FRAME_COUNT_POSITION);
+  const file = openSync(logPath, "r");
+  try {
+    const header = readHeader(file);
+    if (header === null) return false;
+    for (const frame of framesOf(file, header)) {
+      if (!frame.isIntact || frame.salt !== header.salt) return false;
+      if (frame.number === frameCount) return true;
+    }
+    return false;
+  } finally {
+    closeSync(file);
+  }
+}
+
+/**
+ * Moves an intact log into its database. A flipped bit then affects one page instead of all later commits. Does nothing before
+ * Node 22.13. Throws the errors of SQLite, after which the log is still valid.
+ */
+export function mergeWriteAheadLog(databasePath: string): void {
+  const sqlite = loadNodeSqlite();
+  if (sqlite === undefined || !existsSync(`${databasePath}-wal`)) return;
+  const database = new sqlite.DatabaseSync(databasePath);
+  try {
+    database.exec("PRAGMA checkpoint_fullfsync = ON; PRAGMA wal_checkpoint(TRUNCATE)");
+  } finally {
+    database.close();
   }
 }
 

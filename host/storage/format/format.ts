@@ -1,6 +1,6 @@
 // `quorate format`: prepares the directories of one controller, as `kafka-storage.sh format` does. It starts no process.
 
-import { existsSync } from "node:fs";
+import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
 import { levelName, METADATA_FEATURE } from "../../../src/state/features/metadata-version.ts";
@@ -8,6 +8,7 @@ import { newUuid } from "../../../workers/gateway/http/kafka-uuid.ts";
 import { type ControllerFile, readControllerFile } from "../../controller/controller-file.ts";
 import { processFolder } from "../../workerd/controller-databases.ts";
 import { STORAGE_FOLDER } from "../../workerd/process-config.ts";
+import { whileLocked } from "../data/data-lock.ts";
 import {
   META_PROPERTIES,
   readFormattedDirectories,
@@ -53,13 +54,29 @@ export async function format(options: FormatOptions, print: (line: string) => vo
     print(`Formatting ${kindOf(file, document)} ${metadataDirectory} with ${level}.`);
     const mayBeNew = !options.recover && first === undefined;
     const mayStartEmpty = mayBeNew && (options.undecided ? "undecided" : true);
-    writeMetadataDirectory(metadataDirectory, { ...document, accessToken }, { mayStartEmpty });
+    await whileUnformatted(metadataDirectory, () =>
+      writeMetadataDirectory(metadataDirectory, { ...document, accessToken }, { mayStartEmpty }),
+    );
     if (!mayStartEmpty) print("The controller recovers from the other voters before it votes.");
   }
   for (const directory of empty.filter((one) => one !== metadataDirectory)) {
     print(`Formatting data directory ${directory} with ${level}.`);
-    writeMetaProperties(directory, { ...ids, directoryId: newUuid() });
+    await whileUnformatted(directory, () =>
+      writeMetaProperties(directory, { ...ids, directoryId: newUuid() }),
+    );
   }
+}
+
+/** Creates and locks a directory for `write`. Throws if another process has formatted it since it was read. */
+async function whileUnformatted(directory: string, write: () => void): Promise<void> {
+  mkdirSync(directory, { recursive: true });
+  await whileLocked(directory, "Stop that process first.", () => {
+    if (existsSync(join(directory, META_PROPERTIES)))
+      throw new Error(
+        `Another process has just formatted ${directory}. Give each node its own directory.`,
+      );
+    write();
+  });
 }
 
 function requireNoDatabase(directory: string): void {

@@ -17,10 +17,10 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 
 export const FILE_MODE = 0o600;
-const FOLDER_MODE = 0o700;
+export const FOLDER_MODE = 0o700;
 const UMASK = 0o077;
 /** The path of a socket has at most 103 bytes on macOS and 107 on Linux. */
-const MAX_SOCKET_FOLDER_BYTES = 87;
+export const MAX_SOCKET_FOLDER_BYTES = 87;
 
 /** Creates a folder and its missing parents. */
 export function createPrivateFolder(path: string): void {

@@ -9,7 +9,7 @@ import { endpointOn } from "../../../src/raft/membership/voter-set.ts";
 import { type ElectionState, NO_ELECTION } from "../../../src/raft/storage/election-store.ts";
 import { METADATA_FEATURE } from "../../../src/state/features/metadata-version.ts";
 import type { ControllerFile } from "../../controller/controller-file.ts";
-import { whileStopped } from "../../controller/recovered-directory.ts";
+import { whileLocked } from "../../storage/data/data-lock.ts";
 import { META_PROPERTIES, readFormattedDirectories } from "../../storage/data/meta-properties.ts";
 import { METADATA_FOLDER, writeQuorateFiles } from "../../storage/data/metadata-directory.ts";
 import { databaseOf, processFolder } from "../../workerd/controller-databases.ts";
@@ -22,8 +22,8 @@ import type { MetadataCopy } from "../sources/metadata-copy.ts";
 import { QUORUM_STATE } from "../sources/quorum-state.ts";
 import { Workspace } from "../sources/workspace.ts";
 import { convert, requireOwnFiles } from "./conversion.ts";
-import { lockKafkaDirectory } from "./file-locks.ts";
 
+const STOP_APACHE = "Stop the Apache controller, and disable its service.";
 const RUN_APACHE = "Start the Apache controller, wait until it has no lag, and stop it again.";
 
 /** Returns the fields of the log line. Throws before any change if Apache runs, if Quorate cannot continue the directory, or if `check` rejects. */
@@ -36,17 +36,19 @@ export async function adoptDirectory(
   if (!readFormattedDirectories(directories, node).has(directory))
     throw new Error(`${directory} has a metadata log, but no ${META_PROPERTIES}.`);
   requireOwnFiles(directory);
-  const unlock = lockKafkaDirectory(directory);
+  return await whileLocked(directory, STOP_APACHE, () => adoptLocked(file, check));
+}
+
+async function adoptLocked(file: ControllerFile, check?: (peers: Peers) => Promise<void>) {
+  const { metadataDirectory: directory, node } = file;
   const workspace = new Workspace();
   try {
     const { document, storage, peers, ...more } = readApacheController(file, workspace);
     await check?.(peers);
-    const formerFiles = await whileStopped(directory, () =>
-      convert(directory, (staging) => {
-        writeQuorateLog(databaseOf(processFolder(staging), node.nodeId), storage, document);
-        writeQuorateFiles(staging, document, { mayStartEmpty: false });
-      }),
-    );
+    const formerFiles = convert(directory, (staging) => {
+      writeQuorateLog(databaseOf(processFolder(staging), node.nodeId), storage, document);
+      writeQuorateFiles(staging, document, { mayStartEmpty: false });
+    });
     return {
       controllerId: node.nodeId,
       directoryId: document.node?.directoryId,
@@ -58,7 +60,6 @@ export async function adoptDirectory(
     };
   } finally {
     workspace.remove();
-    unlock();
   }
 }
 

@@ -9,14 +9,12 @@ import { type ControllerFile, readDocument } from "../../controller/controller-f
 import { completeWhileStopped, whileStopped } from "../../controller/recovered-directory.ts";
 import { readMetaProperties } from "../../storage/data/meta-properties.ts";
 import { hasApacheLog, isMetadataDirectory } from "../../storage/data/metadata-directory.ts";
-import { findDatabase, incompletenessOf } from "../../workerd/controller-databases.ts";
 import { type ReplayedCopy, replay } from "../replay.ts";
 import { storageOf, writeKafkaLog } from "../replica-storage.ts";
 import { readDataFolder } from "../sources/data-folder.ts";
 import type { MetadataCopy } from "../sources/metadata-copy.ts";
 import { Workspace } from "../sources/workspace.ts";
 import { convert, requireOwnFiles } from "./conversion.ts";
-import { isDatabaseOpen } from "./file-locks.ts";
 
 export interface RevertOptions {
   /** Without it nothing is changed, and the controller may run. */
@@ -37,7 +35,7 @@ export async function revertDirectory(
   options: RevertOptions,
   print: Print,
 ): Promise<void> {
-  const { metadataDirectory: directory, node } = file;
+  const { metadataDirectory: directory } = file;
   if (options.execute) await completeWhileStopped(directory);
   const isFormatted = readMetaProperties(directory) !== null;
   if (isFormatted && hasApacheLog(directory) && !isMetadataDirectory(directory))
@@ -63,7 +61,6 @@ export async function revertDirectory(
       );
     }
     const formerFiles = await whileStopped(directory, () => {
-      requireClosedDatabase(directory, node.nodeId);
       const storage = plan();
       return convert(directory, (staging) => writeKafkaLog(staging, storage));
     });
@@ -72,15 +69,6 @@ export async function revertDirectory(
   } finally {
     workspace.remove();
   }
-}
-
-/** The lock of the folder does not show a controller in another container. */
-function requireClosedDatabase(directory: string, controllerId: number): void {
-  const path = findDatabase(directory, controllerId);
-  // To open a damaged database would discard the evidence in its write-ahead log. `readIntactCopy` refuses it.
-  if (path === null || incompletenessOf(directory, controllerId) !== null) return;
-  if (isDatabaseOpen(path))
-    throw new Error(`Another process uses ${path}. Stop that controller first.`);
 }
 
 /** Apache cannot know that a voter has lost records, and would let it vote for a leader that lacks them. */

@@ -11,7 +11,7 @@ import type { Snapshot } from "../../../src/raft/storage/snapshot-store.ts";
 import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
 import { AUTHENTICATION_REQUIRED } from "../../../workers/gateway/auth/access.ts";
 import { controllerIdsOf } from "../../storage/data/controller-ids.ts";
-import { runningProcessOf } from "../../storage/data/data-lock.ts";
+import { isHostRunning } from "../../storage/data/data-lock.ts";
 import { recordedProtection } from "../../storage/data/start-properties.ts";
 import { lossOf, quarantinedDatabases } from "../../storage/databases/quarantine.ts";
 import {
@@ -32,7 +32,7 @@ export function readDataFolder(
   data: string,
   workspace: Workspace,
 ): { readonly copies: MetadataCopy[]; readonly errors: string[] } {
-  const isRunning = runningProcessOf(data) !== null;
+  const isRunning = isHostRunning(data);
   const intact: MetadataCopy[] = [];
   const damaged: MetadataCopy[] = [];
   const errors: string[] = [];

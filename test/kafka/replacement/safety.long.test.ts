@@ -10,11 +10,10 @@ import {
 } from "../../../harness/kafka/mixed-quorum.ts";
 import { readControllerFile } from "../../../host/controller/controller-file.ts";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
+import { isLocked } from "../../../host/storage/data/kernel-lock.ts";
 import { setFenced } from "../../../host/storage/data/meta-properties.ts";
 import { METADATA_FOLDER } from "../../../host/storage/data/metadata-directory.ts";
 import { adoptDirectory } from "../../../host/transfer/adopt/adopt.ts";
-import { isDatabaseOpen } from "../../../host/transfer/adopt/file-locks.ts";
-import { findDatabase } from "../../../host/workerd/controller-databases.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { testFolder } from "../../support/command.ts";
@@ -90,7 +89,7 @@ test.each([
     await client.accessTokens.create({ principal: "User:admin" });
     await client.snapshots.create();
     await expect(revert(voter)).rejects.toThrow("Stop that controller first");
-    expect(isDatabaseOpen(findDatabase(directory, 1)!)).toBe(true);
+    expect(isLocked(directory)).toBe(true);
     await voter.stop();
     expect(await failureOfApache(voter)).toContain(METADATA_FOLDER);
 

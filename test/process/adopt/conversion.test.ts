@@ -282,14 +282,14 @@ describe("quorate migrate revert", () => {
     );
   });
 
-  test("refuses a database that a process without a visible id has open", async () => {
+  test("refuses a directory that a process without a visible id has locked", async () => {
     const file = await adopted();
     const script = `const database = new (require("node:sqlite").DatabaseSync)(process.argv[1]);
-      database.exec("PRAGMA journal_mode = WAL; SELECT * FROM format");
+      database.exec("BEGIN EXCLUSIVE");
       setInterval(() => database, 1000);
       console.log("open");`;
-    await runUntil(["-e", script, databaseOf(processFolder(file.metadataDirectory), 1)], "open");
-    await expect(revert(file)).rejects.toThrow("Another process uses");
+    await runUntil(["-e", script, join(file.metadataDirectory, ".lock")], "open");
+    await expect(revert(file)).rejects.toThrow("is in use by another process");
   });
 
   test("a long log is written as several segments", () => {

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { type RunningQuorum, type StartOptions, start } from "../../../host/local/start.ts";
+import { lockDataFolder } from "../../../host/storage/data/data-lock.ts";
 import { identityOf } from "../../../host/storage/data/running-processes.ts";
 import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 import { testFolder } from "../../support/command.ts";
@@ -65,13 +66,13 @@ test("quorate start without --kafka-port uses the ports of the existing cluster"
 });
 
 test("quorate start fails when another process uses the data folder", async () => {
-  const lock = join(data, "lock");
-  writeFileSync(lock, `${process.ppid} ${identityOf(process.ppid)}`);
+  const lock = await lockDataFolder(data);
   await expect(start(options, print)).rejects.toThrow(
-    `Data folder ${data} is in use by process ${process.ppid}. Use --data for another folder.`,
+    `Data folder ${data} is in use by process ${process.pid}. Use --data for another folder.`,
   );
-  // The process that held the lock was killed, and another one has got its id.
-  writeFileSync(lock, `${process.ppid} another`);
+  lock.release();
+  // As in a copy of the folder of a running quorum.
+  writeFileSync(join(data, "pid"), `${process.ppid} ${identityOf(process.ppid)}`);
   await (await start(options, print)).close();
 });
 

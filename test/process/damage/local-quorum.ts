@@ -1,6 +1,6 @@
 /** A quorum of `quorate start` whose files a test damages between two runs. */
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFailed, onTestFinished } from "vitest";
 import { MAIN } from "../../../harness/command.ts";
@@ -52,10 +52,17 @@ export class LocalQuorum {
     this.#clusterId = this.#running.clusterId;
   }
 
-  /** Ends all processes. */
+  /** Ends all processes, and leaves the databases as a crash does: a stop would merge their write-ahead logs. */
   async crash(): Promise<void> {
-    await this.#running?.close();
+    if (this.#running === null) return;
+    signalAll(workerdProcessesIn(this.data), "SIGSTOP");
+    const files = DEFAULT_CONTROLLER_IDS.flatMap((id) => findDatabase(this.data, id) ?? [])
+      .flatMap((path) => [path, `${path}-wal`])
+      .filter(existsSync)
+      .map((path) => ({ path, bytes: readFileSync(path) }));
+    await this.#running.close();
     this.#running = null;
+    for (const { path, bytes } of files) writeFileSync(path, bytes);
   }
 
   folderOf(id: number): string {

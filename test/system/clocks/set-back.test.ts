@@ -53,3 +53,15 @@ test("a leader whose clock is set back is restarted and reports it, and a silent
     expect.stringMatching(`^controller ${leader}: gateway cannot continue`),
   ]);
 });
+
+test("a voter that is restarted for its clock does not wait for a voter that is down", async () => {
+  const quorum = await startShifted(true, { "quorate.start.wait.ms": "600000" });
+  const leader = await quorum.leader();
+  const [follower, down] = othersThan(leader);
+  quorum.signal(down, "SIGSTOP");
+  const client = quorum.client(leader);
+  for (let i = 0; i < 3; i++) await change(client);
+  quorum.clocks.set(follower, -HOUR_S);
+  await quorum.printed(/workerd restarted/);
+  await expect.poll(() => change(client)).toBeUndefined();
+});

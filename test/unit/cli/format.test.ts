@@ -171,7 +171,7 @@ test("a controller may not start empty after --recover, or if only its metadata 
   );
   await format("--recover");
   expect(isFirstStart(directory)).toBe(false);
-  expect(readdirSync(join(folder, "data"))).toEqual(["meta.properties"]);
+  expect(readdirSync(join(folder, "data"))).toEqual([".lock", "meta.properties"]);
   rmSync(directory, { recursive: true });
   await format("-g");
   expect(isFirstStart(directory)).toBe(false);
@@ -180,7 +180,9 @@ test("a controller may not start empty after --recover, or if only its metadata 
 test("the commands for all voters refuse a metadata directory", async () => {
   const { directory, format } = newController();
   await format("-s");
-  expect(() => lockDataFolder(directory)).toThrow("is the metadata directory of one controller");
+  await expect(lockDataFolder(directory)).rejects.toThrow(
+    "is the metadata directory of one controller",
+  );
 });
 
 test("a changed document or meta.properties is noticed", async () => {

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { globSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { verifyQuorum } from "../../../cli/transfer/verify-command.ts";
 import { lockDataFolder } from "../../../host/storage/data/data-lock.ts";
 import { isIntact, type Result, resultLines } from "../../../host/transfer/verify/result.ts";
@@ -113,7 +113,7 @@ test("a folder that is missing, empty or in use is refused", async () => {
   const data = testFolder();
   await expect(verify(`${data}/x`)).rejects.toThrow(`Data folder ${data}/x does not exist.`);
   await expect(verify(data)).rejects.toThrow(`${data} has no database of a controller.`);
-  lockDataFolder(data);
+  onTestFinished((await lockDataFolder(data)).release);
   await expect(verify(data)).rejects.toThrow(
     `is in use by process ${process.pid}. Verify the running quorum without --data, or stop it first.`,
   );

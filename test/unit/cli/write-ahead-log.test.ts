@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { writeAheadLogDamage } from "../../../host/storage/databases/write-ahead-log.ts";
+import { hasEveryCommit, writeAheadLogDamage } from "../../../host/storage/databases/write-ahead-log.ts";
 
 const HEADER = 32;
 const FRAME = 24 + 4096;
@@ -159,4 +159,15 @@ test("the rest of a torn transaction is no damage after later transactions have 
     expect(check(bytes)).toBeNull();
   }
   next.close();
+});
+
+test("the index of the last process reveals a damaged or missing last transaction", () => {
+  insert(100, 3);
+  writeFileSync(join(folder, "copy-shm"), readFileSync(join(folder, "original-shm")));
+  const logs = [log(), flipped(log(), log().length - 1), log().subarray(0, -FRAME)];
+  expect(logs.map((bytes) => [check(bytes), hasEveryCommit(join(folder, "copy"))])).toEqual([
+    [null, true],
+    [null, false],
+    [null, false],
+  ]);
 });

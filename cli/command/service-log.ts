@@ -1,0 +1,50 @@
+// The log of a command that runs as a service. A full disk, a closed pipe or a stalled reader costs lines, but never the service.
+
+import type { Writable } from "node:stream";
+
+/** Node queues the lines that a pipe does not accept. */
+const MAX_QUEUED_BYTES = 16 * 1024 * 1024;
+/** How long a stalled reader can delay the exit. */
+const MAX_FLUSH_MS = 5000;
+
+export class ServiceLog {
+  readonly #stream: Writable;
+  readonly #describeLoss: (count: number) => string;
+  #droppedCount = 0;
+  /** A failed write may have left the beginning of its line. */
+  #hasFailed = false;
+
+  /** `describeLoss` returns the line that reports dropped lines when the stream works again. */
+  constructor(stream: Writable, describeLoss: (count: number) => string) {
+    this.#stream = stream.on("error", () => undefined);
+    this.#describeLoss = describeLoss;
+  }
+
+  write(line: string): void {
+    if (this.#stream.writableLength >= MAX_QUEUED_BYTES) {
+      this.#droppedCount += 1;
+      return;
+    }
+    const count = this.#droppedCount;
+    const separator = this.#hasFailed ? "\n" : "";
+    const notice = count === 0 ? "" : `${separator}${this.#describeLoss(count)}\n`;
+    this.#droppedCount = 0;
+    this.#hasFailed = false;
+    this.#stream.write(`${notice}${line}\n`, (error) => {
+      if (!error) return;
+      this.#droppedCount += count + 1;
+      this.#hasFailed = true;
+    });
+  }
+
+  /** Resolves when the queued lines are written, or after a few seconds. */
+  flush(): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = setTimeout(resolve, MAX_FLUSH_MS);
+      this.#stream.write("", () => {
+        clearTimeout(timer);
+        resolve();
+      });
+    });
+  }
+}

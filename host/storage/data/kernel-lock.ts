@@ -1,0 +1,116 @@
+// Exclusive locks of directories. The kernel releases them when their process ends, and they are valid across containers.
+//
+// Node has no call for file locks, so a process takes each of these two that its machine provides:
+// - Kafka's fcntl lock on `.lock`, through SQLite. It needs Node 22.13, and also excludes Apache Kafka.
+// - flock(2) on the directory. On Linux it needs the program flock. A child can inherit it, and it survives the deletion of files.
+
+import { spawnSync } from "node:child_process";
+import { closeSync, constants, existsSync, openSync, statSync } from "node:fs";
+import { join } from "node:path";
+import type { DatabaseSync } from "node:sqlite";
+import { loadNodeSqlite } from "../databases/node-version.ts";
+import { withPrivateUmask } from "../secrets/private-files.ts";
+
+/** The owner of the lock must not open this file in any other way: closing it would release the fcntl lock. */
+export const LOCK_FILE = ".lock";
+
+const SQLITE_BUSY = 5;
+/** The flag of open(2) on macOS. */
+const O_EXLOCK = 0x20;
+const FLOCK_CONFLICT_STATUS = 1;
+
+export interface DirectoryLock {
+  /** A child process that inherits this descriptor keeps the directory locked until it exits. */
+  readonly descriptor: number | undefined;
+  release(): void;
+}
+
+/** The garbage collector would close a database without a reference, and so release its lock. */
+const lockedFiles = new Set<DatabaseSync>();
+
+/** Locks an existing directory. Returns null if it is locked, also by this process. Throws if it cannot be locked. */
+export function tryLock(directory: string): DirectoryLock | null {
+  const { ino } = statSync(directory);
+  let descriptor = tryFlock(directory);
+  if (descriptor === null) return null;
+  let file: DatabaseSync | null | undefined;
+  const release = (): void => {
+    if (file && lockedFiles.delete(file)) file.close();
+    if (typeof descriptor === "number") closeSync(descriptor);
+    descriptor = undefined;
+  };
+  try {
+    file = tryFcntlLock(join(directory, LOCK_FILE), { readOnly: false });
+  } catch (error) {
+    release();
+    throw error;
+  }
+  if (file === undefined && descriptor === undefined) {
+    throw new Error(
+      `Cannot lock ${directory}. Use Node 22.13 or newer, or install flock from util-linux.`,
+    );
+  }
+  if (file) lockedFiles.add(file);
+  // The previous owner may have renamed the directory before it released the lock.
+  const isSame = statSync(directory, { throwIfNoEntry: false })?.ino === ino;
+  if (file !== null && isSame) return { descriptor, release };
+  release();
+  return null;
+}
+
+/** Whether a process has locked a directory. Changes no file, but a simultaneous `tryLock` can fail. */
+export function isLocked(directory: string): boolean {
+  const descriptor = tryFlock(directory);
+  if (descriptor === null) return true;
+  if (descriptor !== undefined) closeSync(descriptor);
+  const path = join(directory, LOCK_FILE);
+  const file = existsSync(path) ? tryFcntlLock(path, { readOnly: true }) : undefined;
+  file?.close();
+  return file === null;
+}
+
+/** Null if the lock is taken, undefined if it is not available. SQLite locks a range that Kafka's lock of the whole file includes. */
+function tryFcntlLock(
+  path: string,
+  { readOnly }: { readOnly: boolean },
+): DatabaseSync | null | undefined {
+  const sqlite = loadNodeSqlite();
+  if (sqlite === undefined) return undefined;
+  let database: DatabaseSync | undefined;
+  try {
+    database = withPrivateUmask(() => new sqlite.DatabaseSync(path, { readOnly }));
+    // Without a commit the file stays empty, so the lock needs no space on the disk.
+    database.exec(
+      readOnly ? "PRAGMA schema_version" : "PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE",
+    );
+    return database;
+  } catch (cause) {
+    database?.close();
+    const { errcode = 0, message } = cause as Error & { errcode?: number };
+    if (errcode % 256 === SQLITE_BUSY) return null;
+    throw new Error(
+      `Cannot lock ${path}: ${message}. It must be an empty file that this user can write.`,
+      { cause },
+    );
+  }
+}
+
+/** The descriptor that holds the lock; null if the lock is taken, undefined if it is not available. */
+function tryFlock(directory: string): number | null | undefined {
+  if (process.platform === "darwin") {
+    try {
+      return openSync(directory, constants.O_RDONLY | constants.O_NONBLOCK | O_EXLOCK);
+    } catch (error) {
+      return (error as NodeJS.ErrnoException).code === "EAGAIN" ? null : undefined;
+    }
+  }
+  if (process.platform !== "linux") return undefined;
+  const descriptor = openSync(directory, "r");
+  // The lock belongs to the open file, so it remains after the program has exited.
+  const { status } = spawnSync("flock", ["-n", "3"], {
+    stdio: ["ignore", "ignore", "ignore", descriptor],
+  });
+  if (status === 0) return descriptor;
+  closeSync(descriptor);
+  return status === FLOCK_CONFLICT_STATUS ? null : undefined;
+}
