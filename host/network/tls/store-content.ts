@@ -20,7 +20,7 @@ export interface StoreContent {
   readonly newest: X509Certificate;
   /** The certificates of a trust store that are no authorities and lack their issuer. `tls.Server` does not accept them from clients. */
   readonly pinnedSubjects?: readonly string[];
-  /** The names that certificates with different keys share in a trust store. */
+  /** The names that authorities with different keys share in a trust store. */
   readonly ambiguousSubjects?: readonly string[];
 }
 
@@ -94,8 +94,9 @@ function trustContent(certificates: readonly X509Certificate[], nowMs: number): 
   const pinnedSubjects = certificates
     .filter(({ ca, issuer }) => !ca && !certificates.some(({ subject }) => subject === issuer))
     .map(({ raw }) => subjectName(raw));
-  const namesakes = current.filter((one) =>
-    current.some((other) => other.subject === one.subject && !hasSameKey(one, other)),
+  const issuers = current.filter(({ ca, subject, issuer }) => ca || subject === issuer);
+  const namesakes = issuers.filter((one) =>
+    issuers.some((other) => other.subject === one.subject && !hasSameKey(one, other)),
   );
   const ambiguousSubjects = [...new Set(namesakes.map(({ raw }) => subjectName(raw)))];
   return {

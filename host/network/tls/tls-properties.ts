@@ -50,8 +50,7 @@ export class TlsProperties {
   /** As in Kafka (KIP-684), a listener with another way to authenticate takes it only with its prefix. */
   clientAuth(): ClientAuth {
     const property = this.get(CLIENT_AUTH);
-    // Kafka accepts an empty value only with a prefix.
-    const value = property.value.toLowerCase() || (property.name === CLIENT_AUTH ? "" : "none");
+    const value = property.value.toLowerCase();
     if (value !== "required" && value !== "requested" && value !== "none")
       throw propertyError(
         property,

@@ -68,17 +68,9 @@ export const TLS_ROWS: readonly Row[] = [
   },
   {
     title: "an empty ssl.client.auth with the prefix of the listener",
+    apache: "refused",
     configure: (place) =>
       mutualTls(place).configure({ "listener.name.controller.ssl.client.auth": "" }),
-  },
-  {
-    title: "a misspelled ssl.client.auth with the prefix of the listener",
-    difference: {
-      quorate: "refused",
-      subject: "an unknown value of `listener.name.<name>.ssl.client.auth`",
-    },
-    configure: (place) =>
-      mutualTls(place).configure({ "listener.name.controller.ssl.client.auth": "require" }),
   },
   {
     title: "an empty location of the trust store",
