@@ -38,12 +38,6 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Registered brokers send no heartbeats. quorate status shows which."
-      - alert: BrokerAhead
-        expr: quorate_brokers_ahead > 0
-        for: 1m
-        labels: { severity: critical }
-        annotations:
-          summary: "A broker has metadata that the quorum lacks, and gets no more. See docs/operating/backup.md."
       - alert: ControllerEmpty
         expr: quorate_controller_formatted == 0
         for: 2m
@@ -125,6 +119,23 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Controller {{ $labels.controller_id }} and another one differ in properties that protect the cluster. See docs/operating/faults.md#properties-differ."
+      - alert: PeerRefused
+        expr: quorate_controller_fault{fault="peer-refused"} == 1 or increase(quorate_controller_faults_total{fault="peer-refused"}[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Controller {{ $labels.controller_id }} and another voter do not accept each other. See docs/operating/faults.md#peer-refused."
+      - alert: QuorumConflict
+        expr: quorate_controller_fault{fault="quorum-conflict"} == 1 or increase(quorate_controller_faults_total{fault="quorum-conflict"}[15m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "Controller {{ $labels.controller_id }} has found a second quorum of this cluster. See docs/operating/faults.md#quorum-conflict."
+      # A leader that has just been replaced can report this fault for a moment.
+      - alert: BrokerAhead
+        expr: quorate_controller_fault{fault="broker-ahead"} == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Controller {{ $labels.controller_id }} sends no records to brokers that have newer metadata. See docs/operating/faults.md#broker-ahead."
       - alert: DiskFull
         expr: quorate_controller_fault{fault="disk-full"} == 1 or increase(quorate_controller_faults_total{fault="disk-full"}[15m]) > 0
         labels: { severity: critical }

@@ -38,14 +38,7 @@ function isUnavailable(error: unknown): error is QuorateError {
 
 /** One line for each fault and each empty voter. */
 export function memberProblems(members: KafkaQuorumMemberList): string[] {
-  const empty = members.data.filter(({ state }) => state?.role === "unformatted");
-  return [
-    ...faultsOfMembers(members).map(faultSentence),
-    ...empty.map(
-      ({ controller_id: id }) =>
-        `Controller ${id} has lost its storage. Run \`quorate voter replace ${id}\`.`,
-    ),
-  ];
+  return faultsOfMembers(members).map(faultSentence);
 }
 
 /** One line for each voter that stays behind the leader, unless `memberProblems` has the reason. */

@@ -10,6 +10,7 @@ import { readBackupHeader } from "../../host/transfer/sources/backup-file.ts";
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { faultSentence, faultsOfMetrics } from "../../src/client/sentences/faults.ts";
+import { withholdSentences } from "../../src/client/sentences/withheld-votes.ts";
 import { metricByController } from "../command/controllers.ts";
 import {
   commitProblem,
@@ -101,7 +102,10 @@ async function readQuorum(client: QuorateClient, metrics: string): Promise<Quoru
     problems:
       members === undefined
         ? faultsOfMetrics(metrics).map(faultSentence)
-        : [...memberProblems(members), ...(quorum ? lagProblems(quorum, members) : [])],
+        : [
+            ...memberProblems(members),
+            ...(quorum ? lagProblems(quorum, members) : withholdSentences(members)),
+          ],
   };
 }
 

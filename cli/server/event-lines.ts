@@ -42,6 +42,9 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
     `controller ${controllerId} cannot use its database: ${reason}`,
   "database-quarantined": ({ controllerId, detail, folder }) =>
     `controller ${controllerId} has a damaged database (${detail}). It is now in ${folder}, and the controller recovers from the others`,
+  "quarantine-requested": () => null,
+  "log-quarantined": ({ controllerId, detail, folder }) =>
+    `controller ${controllerId} gives up its log (${detail}). A copy is in ${folder}`,
   "directory-adopted": ({ controllerId, epoch, startOffset, endOffset, formerFiles }) =>
     `controller ${controllerId} has adopted Apache's log from offset ${startOffset} to ${endOffset} in epoch ${epoch}. The former files are in ${formerFiles}`,
   "directory-replaced": ({ controllerId }) =>
@@ -62,8 +65,6 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
     `controller ${controllerId} rebuilt its state in ${durationMs} ms`,
   "scrub-finished": () => null,
   "states-compared": () => null,
-  "broker-ahead": ({ brokerId, endOffset, epoch }) =>
-    `broker ${brokerId} has metadata that the quorum lacks (up to offset ${endOffset}, epoch ${epoch}) and gets no more: see docs/operating/backup.md`,
   "handshake-failed": ({ listener, host, reason }) =>
     `the handshake of ${host} on listener ${listener} failed: ${reason}`,
   "tls-warning": ({ listener, reason }) => `listener ${listener}: ${reason}`,

@@ -4,6 +4,7 @@ import type { ComponentChildren } from "preact";
 import { useLayoutEffect } from "preact/hooks";
 import { faultText } from "../../src/client/sentences/faults.ts";
 import { copyText } from "../../src/client/sentences/follower.ts";
+import { withholdSentences } from "../../src/client/sentences/withheld-votes.ts";
 import { idList } from "../../src/client/sentences/words.ts";
 import { Heading, Table, Verdict } from "../parts/layout.tsx";
 import { State, Time } from "../parts/text.tsx";
@@ -59,6 +60,8 @@ export function OutageNotice() {
             not detected.
           </p>
         )}
+        {members.value !== null &&
+          withholdSentences(members.value).map((text) => <p key={text}>{withCommands(text)}</p>)}
         {lastAvailableMs.value !== null && (
           <p>
             Grey values are as of <Time ms={lastAvailableMs.value} isFull />.
@@ -81,12 +84,19 @@ export function OutageNotice() {
   );
 }
 
+/** Shows the parts between backticks as code. */
+function withCommands(text: string) {
+  return text
+    .split("`")
+    .map((part, index) => (index % 2 === 0 ? part : <code key={part}>{part}</code>));
+}
+
 export function FaultNotice() {
   if (faults.value.length === 0) return null;
   return (
     <ul class="faults warning" aria-label="Faults">
       {faults.value.map(({ controllerId, name, detail }) => {
-        const { cause, remedy } = faultText(name);
+        const { cause, remedy } = faultText({ controllerId, name });
         return (
           <li key={`${controllerId} ${name}`}>
             <State tone="warning">
@@ -94,10 +104,7 @@ export function FaultNotice() {
                 Controller {controllerId}: {name}.
               </b>
             </State>{" "}
-            {cause}{" "}
-            {remedy
-              .split("`")
-              .map((part, index) => (index % 2 === 0 ? part : <code key={part}>{part}</code>))}
+            {cause} {withCommands(remedy)}
             {detail !== null && <p class="note">{detail}</p>}
           </li>
         );

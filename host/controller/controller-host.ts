@@ -14,7 +14,6 @@ import {
   isMetadataDirectory,
   isUndecided,
 } from "../storage/data/metadata-directory.ts";
-import { formerVoterProblem, markFormerVoter } from "../storage/data/replacement.ts";
 import { requireNodeSqlite } from "../storage/databases/node-version.ts";
 import { openLocalToken } from "../storage/secrets/local-access.ts";
 import { flush } from "../storage/secrets/private-files.ts";
@@ -47,7 +46,6 @@ import {
   completeWhileStopped,
   followReplacements,
   type RunningController,
-  reportsNewerQuorum,
 } from "./recovered-directory.ts";
 import { openSocketFolder } from "./socket-folder.ts";
 import { otherControllers, startUndecided } from "./undecided-start.ts";
@@ -218,7 +216,6 @@ async function supervise(
       writeLine(line);
       const refusal = unsupportedStorageIn(line);
       if (refusal !== null) lost.resolve(new PermanentError(refusal));
-      if (reportsNewerQuorum(line)) lost.resolve(replacedVoter(file));
     },
     onExit: (reason) => supervisor.onExit(PROCESS_NAME, reason),
   });
@@ -244,11 +241,6 @@ async function supervise(
       await workerd.stop();
     },
   };
-}
-
-function replacedVoter({ metadataDirectory }: ControllerFile): PermanentError {
-  markFormerVoter(metadataDirectory);
-  return new PermanentError(formerVoterProblem(metadataDirectory) ?? "");
 }
 
 function onlyVoterLost({ metadataDirectory }: ControllerFile): PermanentError {

@@ -1,6 +1,5 @@
-// What `quorate controller` does when `quorate recover` has replaced its directory or its quorum.
+// What `quorate controller` does when `quorate recover` has replaced its directory.
 
-import { parseEvent } from "../output/log-event.ts";
 import { whileLocked } from "../storage/data/data-lock.ts";
 import { isFenced, setFenced } from "../storage/data/meta-properties.ts";
 import { completeReplacement, hasReplacement } from "../storage/data/replacement.ts";
@@ -60,10 +59,4 @@ export function followReplacements(
       await running.stop();
     },
   };
-}
-
-/** Whether a line of the Worker says that a peer belongs to the quorum that has replaced its own. */
-export function reportsNewerQuorum(line: string): boolean {
-  const event = line.includes("newer-quorum") ? parseEvent(line) : null;
-  return event?.event === "peer-failed" && event.cause === "newer-quorum";
 }

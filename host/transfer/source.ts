@@ -24,7 +24,7 @@ import { describeSource } from "./plan-lines.ts";
 import { type ReplayedCopy, replay } from "./replay.ts";
 import { readBackupFile } from "./sources/backup-file.ts";
 import { checkpointBatches, DamagedFileError } from "./sources/batch-file.ts";
-import { readDataFolder } from "./sources/data-folder.ts";
+import { readDataFolder, readQuarantined } from "./sources/data-folder.ts";
 import { readKafkaDirectory } from "./sources/kafka-directory.ts";
 import { compareEnds, type MetadataCopy } from "./sources/metadata-copy.ts";
 import { isUrl, readFollower } from "./sources/running-controllers.ts";
@@ -258,7 +258,9 @@ function isBetter(copy: MetadataCopy, other: MetadataCopy): boolean {
 export function readCopies(path: string, workspace: Workspace): MetadataCopy[] {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) throw new Error(`${path} does not exist.`);
-  const copy = stats.isDirectory() ? readKafkaDirectory(path) : readBackupFile(path);
+  const copy = stats.isDirectory()
+    ? (readKafkaDirectory(path) ?? readQuarantined(path, workspace))
+    : readBackupFile(path);
   if (copy !== null) return [copy];
   if (existsSync(join(path, FOLLOWER_FILE)))
     throw new Error(`${path} is the folder of a follower. Start it, and name its URL instead.`);

@@ -24,6 +24,9 @@ export const LOST_STORAGE = "LOST_STORAGE";
 /** The variable for `NodeOptions.isStorageComplete`. */
 export const IS_STORAGE_COMPLETE = "IS_STORAGE_COMPLETE";
 
+/** The variable that says, by controller id, why a database was copied into quarantine before this start. */
+export const QUARANTINED_LOGS = "QUARANTINED_LOGS";
+
 /** What differs between the hosts, as Cap'n Proto text. */
 interface HostParts {
   /** Bindings that reach workerd as environment variables. The configuration contains only their names. */
@@ -55,7 +58,7 @@ export function workerdConfig(parts: HostParts): string {
   const allBindings = [
     ...storage.bindings,
     '(name = "LOG_LINES_TOGETHER", text = "true")',
-    ...[...Object.keys(secrets), LOST_STORAGE, IS_STORAGE_COMPLETE].map(
+    ...[...Object.keys(secrets), LOST_STORAGE, QUARANTINED_LOGS, IS_STORAGE_COMPLETE].map(
       (name) => `(name = "${name}", fromEnvironment = "${name}")`,
     ),
     ...parts.bindings,

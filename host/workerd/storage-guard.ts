@@ -1,5 +1,6 @@
 // Keeps a workerd process away from damaged databases: checks them before each start, watches the output for errors of SQLite,
-// and moves a damaged one into quarantine. Its controller then starts empty, and recovers from the other voters.
+// and moves a damaged one into quarantine. Its controller then starts empty, and recovers from the other voters. It also copies a
+// database whose controller is about to give up committed records.
 
 import { accessSync, constants, existsSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -12,11 +13,12 @@ import {
   endLoss,
   lossOf,
   quarantine,
+  quarantineCommitted,
 } from "../storage/databases/quarantine.ts";
 import { hasEveryCommit, mergeWriteAheadLog } from "../storage/databases/write-ahead-log.ts";
 import { databaseOf } from "./controller-databases.ts";
 import { type DatabaseFailure, DatabaseFailures } from "./database-failures.ts";
-import { IS_STORAGE_COMPLETE, LOST_STORAGE } from "./process-config.ts";
+import { IS_STORAGE_COMPLETE, LOST_STORAGE, QUARANTINED_LOGS } from "./process-config.ts";
 import type { VoterConditions } from "./recoveries.ts";
 
 /** The `lossIfEmpty` of a controller that has been formatted. */
@@ -59,6 +61,8 @@ export class StorageGuard {
   readonly #options: StorageGuardOptions;
   /** The damage that ends the current run, by controller. */
   readonly #found = new Map<number, string>();
+  /** The committed records that each controller is about to give up. */
+  readonly #givenUp = new Map<number, string>();
   #run = new Run();
 
   constructor(options: StorageGuardOptions) {
@@ -71,6 +75,7 @@ export class StorageGuard {
     const wasCaughtUp = this.#run.isCaughtUp;
     this.#run = new Run();
     for (const id of controllerIds) recoveries.set(id, "other");
+    const copied = [...this.#givenUp].map(([id, detail]) => [id, this.#keepLog(id, detail)]);
     const notices = controllerIds.flatMap((id) => {
       const detail = this.#prepare(id);
       return detail === null ? [] : [[id, detail]];
@@ -79,6 +84,7 @@ export class StorageGuard {
       wasCaughtUp && controllerIds.every((id) => hasEveryCommit(databaseOf(folder, id)));
     return {
       [LOST_STORAGE]: JSON.stringify(Object.fromEntries(notices)),
+      [QUARANTINED_LOGS]: JSON.stringify(Object.fromEntries(copied)),
       ...(isComplete && { [IS_STORAGE_COMPLETE]: "true" }),
     };
   }
@@ -109,10 +115,16 @@ export class StorageGuard {
   onLine(line: string): string | null {
     const { failures } = this.#run;
     if (!line.startsWith("{")) return this.#onFailure(failures.onMessage(line));
-    if (!/^\{"event":"(database-|internal-|fault-|role-|storage-|log-damaged)/.test(line))
+    if (
+      !/^\{"event":"(database-|internal-|fault-|role-|storage-|quarantine-|log-damaged)/.test(line)
+    )
       return null;
     const event = parseEvent(line);
     if (event === null) return null;
+    if (event.event === "quarantine-requested") {
+      this.#givenUp.set(Number(event.controllerId), String(event.detail));
+      return `the log of controller ${event.controllerId} is copied into quarantine`;
+    }
     this.#followRepair(event);
     return this.#onFailure(failures.onEvent(event));
   }
@@ -121,6 +133,18 @@ export class StorageGuard {
   reconsider(): string | null {
     const { tolerated } = this.#run;
     return tolerated === null ? null : this.#onDamage(tolerated);
+  }
+
+  /** Returns the detail for the fault of the controller. */
+  #keepLog(controllerId: number, detail: string): string {
+    const folder = quarantineCommitted(
+      databaseOf(this.#options.folder, controllerId),
+      controllerId,
+    );
+    this.#givenUp.delete(controllerId);
+    const time = new Date().toISOString();
+    this.#options.print(logJson({ event: "log-quarantined", controllerId, detail, folder, time }));
+    return `${detail}; they are kept in ${folder}`;
   }
 
   #prepare(controllerId: number): string | null {

@@ -22,6 +22,7 @@ import {
   PeerMessages,
   type UnaddressedCall,
 } from "./health/peer-messages.ts";
+import { PeerWatch } from "./health/peer-watch.ts";
 import { handleFrame, readFrame } from "./kafka/kafka-requests.ts";
 import { NodeCalls, type OpenStores } from "./node-calls.ts";
 import { NodeConnections } from "./node-connections.ts";
@@ -80,6 +81,7 @@ export class QuorumNode implements OpenNode {
   readonly #faults: Faults;
   readonly #peerMessages: PeerMessages;
   readonly #clones: CloneWatch;
+  readonly #peerWatch: PeerWatch;
   readonly #connections: NodeConnections;
   readonly #peerCalls: PeerCalls;
   readonly #calls: NodeCalls;
@@ -101,6 +103,11 @@ export class QuorumNode implements OpenNode {
       this.#config.properties,
       nowMs,
     );
+    this.#peerWatch = new PeerWatch({
+      faults: this.#faults,
+      replica: () => this.#parts?.replica,
+      log: () => this.#opened?.stores.log,
+    });
     this.#budget = new WorkBudget(workBudget);
     this.#memory = new MemoryBudget(this.#config.clientBufferBytes, options.isolateMemory);
     this.#metrics = new ControllerMetrics(nowMs);
@@ -115,6 +122,7 @@ export class QuorumNode implements OpenNode {
         identity: () =>
           identityOf(controllerId, this.knownQuorum(), this.#origin.of(this.#document)),
         generation: () => generationOf(this.#origin.of(this.#document)),
+        onFormerVoter: (id, atMs) => this.#peerWatch.onFormerVoter(id, atMs),
         respondToObserver: (request) => this.#peerMessages.respondToObserver(request),
         respondToOwnMessage: (...call) => this.#respondToOwnMessage(...call),
       },
@@ -186,6 +194,8 @@ export class QuorumNode implements OpenNode {
     if (early.length > 0) sendBeforeWrite?.(early);
     this.#opened?.stores.log.flush();
     this.#parts?.maintenance.settle(nowMs);
+    this.#parts?.brokerWatch.settle(nowMs);
+    this.#peerWatch.settle(nowMs);
     this.#outbox.pushLogLines(this.#events, this.#parts, nowMs);
     const effects = this.#outbox.take();
     return sendBeforeWrite === undefined ? [...early, ...effects] : effects;
@@ -223,7 +233,11 @@ export class QuorumNode implements OpenNode {
   nextDeadlineMs(): number {
     if (this.#parts === null) {
       const recoveryMs = this.#storage.recovery?.nextDeadlineMs() ?? Number.POSITIVE_INFINITY;
-      return Math.min(recoveryMs, this.#connections.nextDeadlineMs());
+      return Math.min(
+        recoveryMs,
+        this.#peerWatch.nextDeadlineMs(),
+        this.#connections.nextDeadlineMs(),
+      );
     }
     const { maintenance, replica, log, leadership, scheduler, calls } = this.#parts;
     return Math.min(
@@ -235,6 +249,7 @@ export class QuorumNode implements OpenNode {
       leadership.nextDeadlineMs(),
       scheduler.nextDeadlineMs(),
       calls.reads.nextDeadlineMs(),
+      this.#peerWatch.nextDeadlineMs(),
       this.#connections.nextDeadlineMs(),
     );
   }
@@ -270,6 +285,9 @@ export class QuorumNode implements OpenNode {
       case "peer-origin":
         if (this.knownQuorum().isEmpty) this.#origin.learn(event.origin, this.#document);
         if (this.#opened !== null) this.#origin.store(this.#opened.stores.formats);
+        return;
+      case "peer-problem":
+        this.#peerWatch.onDialed(event.id, event.problem, nowMs);
         return;
       case "peer-software":
         this.#peerMessages.apachePeers.onConnected(event.id, event.software);
@@ -308,6 +326,7 @@ export class QuorumNode implements OpenNode {
         events: this.#events,
         faults: this.#faults,
         origin: this.#origin,
+        isReplaced: () => this.#peerWatch.hasSuccessor,
         peerMessages: this.#peerMessages,
         clones: this.#clones,
         nowMs,

@@ -18,6 +18,7 @@ import { ApiAuthentication } from "./authorization/api-authentication.ts";
 import { Callers } from "./authorization/callers.ts";
 import { ApacheLeader } from "./following/apache-leader.ts";
 import { Following } from "./following/following.ts";
+import { BrokerWatch } from "./health/broker-watch.ts";
 import type { CloneWatch } from "./health/clone-watch.ts";
 import type { Faults } from "./health/faults.ts";
 import type { PeerMessages } from "./health/peer-messages.ts";
@@ -57,6 +58,8 @@ export interface BuildOptions {
   readonly faults: Faults;
   readonly peerMessages: PeerMessages;
   readonly clones: CloneWatch;
+  /** See `PeerWatch.hasSuccessor`. */
+  readonly isReplaced: () => boolean;
   /** Damage that is not repaired yet. */
   readonly damage: Damage | null;
   /** False for a controller that was just formatted. */
@@ -91,9 +94,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   const guard = observerGuard(stores, log, document, options);
   const clock = new QuorumClock({ ...options, isFollower }, nowMs);
   const storage = { log, snapshots, guard, clock, elections: stores.elections };
-  const isApache = (id: number): boolean => apachePeers.has(id);
-  const hasMoved = (): boolean => options.clones.hasMoved;
-  const start = { prng, nowMs, isApache, hasMoved, ...startWaits(settings, options) };
+  const start = { prng, nowMs, ...peerFacts(options), ...startWaits(settings, options) };
   const replica: Replica = new Replica({ ...replicaSettings(settings), ...storage, ...start });
   const metadata = new LocalMetadata(log, replica);
   apachePeers.update({ settings, replica, metadata }, nowMs);
@@ -142,7 +143,17 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     calls: new ApiCalls(parts),
     storageWatch,
     recordWatch: new RecordWatch(parts),
+    brokerWatch: new BrokerWatch({ guard, replica, faults }),
     ownMembership: following ?? new OwnMembership(parts),
+  };
+}
+
+/** What Raft needs to know from the connections to other controllers. */
+function peerFacts({ peerMessages, clones, isReplaced }: BuildOptions) {
+  return {
+    isApache: (id: number): boolean => peerMessages.apachePeers.has(id),
+    hasMoved: (): boolean => clones.hasMoved,
+    isReplaced,
   };
 }
 
@@ -152,7 +163,7 @@ function observerGuard(
   document: FormatDocument,
   options: BuildOptions,
 ): ObserverGuard {
-  const { config, events, peerMessages } = options;
+  const { config, peerMessages } = options;
   return new ObserverGuard({
     allowsTruncation: config.brokerTruncationEnable,
     assignmentEndOffset: () => log.assignmentEndOffset,
@@ -161,7 +172,6 @@ function observerGuard(
     },
     hadApacheLeader: () => peerMessages.apachePeers.wasMixed,
     logBytes: () => stores.log.positionOf(log.endOffset),
-    onAhead: (broker) => events.add("broker-ahead", { ...broker }),
   });
 }
 

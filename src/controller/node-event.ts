@@ -24,6 +24,7 @@ import type { ParkedState } from "./api/parked.ts";
 import type { RelayedCallEffect } from "./api/relayed-call.ts";
 import type { RestoreOrigin } from "./api/restore.ts";
 import type { PeerCall } from "./health/peer-messages.ts";
+import type { PeerProblem } from "./health/peer-watch.ts";
 import type { ConnectionSource } from "./kafka/kafka-connection.ts";
 import type { PeerSoftware } from "./quorum/apache-peers.ts";
 import type { LogFields } from "./quorum/event-lines.ts";
@@ -56,8 +57,10 @@ export type NodeEvent =
     }
   /** The call failed or timed out. The peer may have handled it. */
   | { kind: "peer-failure"; correlationId: number; reason: string }
-  /** A peer belongs to a newer generation, and `KnownQuorum.isEmpty` is true. Precedes the responses of that peer. */
+  /** A peer belongs to a newer generation that has had a leader, and `KnownQuorum.isEmpty` is true. Precedes the responses of that peer. */
   | { kind: "peer-origin"; origin: RestoreOrigin }
+  /** An attempt to connect has failed for a reason that only an operator can remove. Null when a connection has opened. */
+  | { kind: "peer-problem"; id: number; problem: PeerProblem | null }
   /** A connection to this controller has opened. Precedes its responses. Without the event a peer counts as Quorate's. */
   | { kind: "peer-software"; id: number; software: PeerSoftware }
   | { kind: "api"; callId: number; request: GatewayCall }

@@ -47,6 +47,8 @@ export interface ControllerIdentity {
   readonly generation: number | null;
   /** The `RestoreOrigin` of a generation above 0. */
   readonly origin?: unknown;
+  /** For a generation above 0: whether the log of this controller shows that it has elected a leader. */
+  readonly hasHadLeader?: boolean;
   /** Why the controller refuses the other calls of this sender; null if it accepts them. */
   readonly refusal: string | null;
 }

@@ -59,6 +59,8 @@ export interface ReplicaOptions {
   readonly clock?: ReplicaClock;
   /** Whether another voter is an Apache controller. By default none is. */
   readonly isApache?: (id: number) => boolean;
+  /** Whether a peer belongs to a quorum that a recovery has created from this one, and that has had a leader. */
+  readonly isReplaced?: () => boolean;
   readonly elections: ElectionStore;
   readonly prng: Prng;
   readonly nowMs: number;
@@ -104,6 +106,7 @@ export class Core {
   readonly snapshots: Snapshots;
   readonly guard: ObserverGuard | null;
   readonly clock: ReplicaClock;
+  readonly isReplaced: () => boolean;
   readonly isApache: (id: number) => boolean;
   readonly prng: Prng;
   readonly timing: RaftTiming;
@@ -154,6 +157,7 @@ export class Core {
     this.snapshots = options.snapshots;
     this.guard = options.guard ?? null;
     this.clock = options.clock ?? RIGHT_CLOCK;
+    this.isReplaced = options.isReplaced ?? (() => false);
     this.isApache = options.isApache ?? (() => false);
     this.prng = options.prng;
     this.timing = options.timing;

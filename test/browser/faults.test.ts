@@ -3,7 +3,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { texts } from "../../harness/browser/browser.ts";
 import { Quorate } from "../../harness/quorate.ts";
-import { faultText } from "../../src/client/sentences/faults.ts";
+import { FAULT_TEXTS } from "../../src/client/sentences/faults.ts";
 import { checkedBrowser, expectAccessible, PHONE } from "./checks.ts";
 
 const browser = checkedBrowser();
@@ -13,7 +13,7 @@ test("a fault shows its cause, remedy and detail, also without a majority, until
   onTestFinished(() => quorate.close());
   const page = await browser.open(quorate.controller(1).baseUrl);
   const faults = () => texts(page, "[aria-label=Faults] li");
-  const { cause, remedy } = faultText("controller-down");
+  const { cause, remedy } = FAULT_TEXTS["controller-down"];
   const line = (id: number) =>
     `Controller ${id}: controller-down. ${cause} ${remedy} connect ECONNREFUSED 127.0.0.1:${quorate.controller(id).kafkaPort}`;
 

@@ -107,7 +107,7 @@ test("each fault fires its own alert while it lasts, and after a repair between 
     ];
   });
   const firing = FAULT_NAMES.flatMap((fault) =>
-    (fault === "controller-down" ? ["lasts"] : ["lasts", "repaired"]).map(
+    (["controller-down", "broker-ahead"].includes(fault) ? ["lasts"] : ["lasts", "repaired"]).map(
       (when) => `{alertname="${alertOf(fault)}",instance="${fault} ${when}"}`,
     ),
   );

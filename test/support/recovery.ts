@@ -26,26 +26,27 @@ export async function loseDisks(...controllers: readonly HostedController[]): Pr
   }
 }
 
-/** Starts a controller on a copy of its lost directory, and returns its exit status. */
+/** Starts a controller on a copy of its lost directory, and waits until it has found the new quorum. */
 export async function returnWithLostDisk(
   controller: HostedController,
   ...args: readonly string[]
-): Promise<number | null> {
+): Promise<void> {
   const { directory } = controller;
   rmSync(directory, { recursive: true, force: true });
   cpSync(`${directory}.lost`, directory, {
     recursive: true,
     filter: (path) => !path.endsWith(".sock"),
   });
-  await controller.start(...args).catch(() => undefined);
-  return await controller.exited;
+  await controller.start(...args);
+  await controller.waitFor("quorum-conflict");
 }
 
-/** Formats a controller anew, starts it, and adds it to the voters through the gateway of `leader`. */
+/** Formats a stopped controller anew, starts it, and makes it a voter through the gateway of `leader`. */
 export async function rejoin(
   controller: HostedController,
   { clusterId, bootstrap }: Controllers,
   leader: HostedController,
+  change: "add" | "replace" = "add",
 ) {
   const { file: config, directory, id } = controller;
   const servers = `controller.quorum.bootstrap.servers=${bootstrap}`;
@@ -56,6 +57,13 @@ export async function rejoin(
   rmSync(directory, { recursive: true, force: true });
   await format({ config, clusterId, noInitialControllers: true }, () => undefined);
   await controller.start();
-  const { status, output } = await runQuorate("voter", "add", String(id), "--url", leader.baseUrl);
+  const ids = change === "add" ? [id] : [id, id];
+  const { status, output } = await runQuorate(
+    "voter",
+    change,
+    ...ids.map(String),
+    "--url",
+    leader.baseUrl,
+  );
   if (status !== 0) throw new Error(output);
 }

@@ -96,6 +96,8 @@ export interface Env {
   LOST_STORAGE?: string;
   /** "true" for `NodeOptions.isStorageComplete` at the first start of the controller in this process. */
   IS_STORAGE_COMPLETE?: string | null;
+  /** A JSON object that says, by controller id, why a local host has just copied a database. Absent on other hosts. */
+  QUARANTINED_LOGS?: string;
   /** The format document of a controller that was formatted alone, as JSON (`NodeOptions.document`). */
   FORMAT_DOCUMENT?: string;
   /** How the listeners of `quorate controller` are open to the network, for `quorate doctor`. */

@@ -23,6 +23,8 @@ const UNEXPLAINED = "The platform has reset the controller without an error.";
 export class HostFaults {
   /** Shared with the node. */
   readonly counts: FaultCounts = {};
+  /** True when no object may start in this process any more, because the host has to copy the database first. */
+  isAwaitingQuarantine = false;
   readonly #controllerId: number;
   readonly #writeLine: (line: string) => void;
   readonly #events = new EventLog();

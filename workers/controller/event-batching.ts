@@ -59,6 +59,7 @@ export function isUrgent(event: NodeEvent): boolean {
     case "peer-response":
     case "peer-failure":
     case "peer-origin":
+    case "peer-problem":
     case "peer-software":
     case "added-controllers":
     case "tick":

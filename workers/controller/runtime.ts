@@ -49,6 +49,7 @@ import { EventBatching, isUrgent, MAX_BATCH_SIZE } from "./event-batching.ts";
 import { ISOLATE_SHARES } from "./isolate-memory.ts";
 import type { ConnectionHandler } from "./kafka-socket.ts";
 import { errorText, logLine } from "./log.ts";
+import { needsQuarantine } from "./log-quarantine.ts";
 import { LinkTransport } from "./peer-link.ts";
 import { Peers } from "./peers.ts";
 import { PendingCalls } from "./pending-calls.ts";
@@ -114,6 +115,7 @@ export class Runtime implements ConnectionHandler {
         ownId: this.#controllerId,
         quorum: () => this.#node.knownQuorum(),
         onOrigin: (origin) => onEvent({ kind: "peer-origin", origin }),
+        onProblem: (id, problem) => onEvent({ kind: "peer-problem", id, problem }),
         onSoftware: (id, software) => onEvent({ kind: "peer-software", id, software }),
         log: (event, fields) => this.#log(event, fields),
       });
@@ -328,12 +330,19 @@ export class Runtime implements ConnectionHandler {
 
   #abort(error: unknown): never {
     const stack = error instanceof Error ? (error.stack ?? "") : "";
-    // The next node reports the damage as a fault.
-    if (error instanceof DamageError) this.#faults.onDamage(error);
+    if (error instanceof DamageError) this.#onDamage(error);
     else this.#log("controller-aborted", { reason: errorText(error), stack });
     const message = `controller ${this.#controllerId} aborted: ${errorText(error)}`;
     this.#ctx.abort(this.#faults.onFailure(message, Date.now()));
     throw error;
+  }
+
+  /** The next node reports the damage as a fault, and repairs it. */
+  #onDamage(damage: DamageError): void {
+    this.#faults.onDamage(damage);
+    if (!needsQuarantine(this.#env, this.#controllerId, damage)) return;
+    this.#faults.isAwaitingQuarantine = true;
+    this.#log("quarantine-requested", { detail: damage.detail });
   }
 
   #perform(effect: NodeEffect, nowMs: number): void {

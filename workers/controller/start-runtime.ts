@@ -6,6 +6,7 @@ import { clusterKeyOf, type Env } from "../bindings/env.ts";
 import { hostFaultsOf } from "../bindings/host-faults.ts";
 import { writeProbe } from "./durable-sql.ts";
 import { errorText, logLine } from "./log.ts";
+import { quarantinedDamage } from "./log-quarantine.ts";
 import { ProbedRuntime } from "./probed-runtime.ts";
 import type { Runtime, RuntimeOptions } from "./runtime.ts";
 
@@ -17,9 +18,14 @@ export function startRuntime(ctx: DurableObjectState, env: Env, options: Runtime
   const controllerId = controllerIdOfName(ctx.id.name);
   const faults = hostFaultsOf(controllerId, clusterKeyOf(env));
   try {
+    if (faults.isAwaitingQuarantine)
+      throw new Error("The host is copying the log into quarantine.");
     const isRestart = faults.onStart(Date.now());
     if (isRestart) {
       void writeProbe(ctx.storage, controllerId).then(() => faults.onWritten(Date.now()));
+    } else {
+      const damage = quarantinedDamage(env, controllerId);
+      if (damage !== undefined) faults.onDamage(damage);
     }
     const isStorageComplete = !isRestart && env.IS_STORAGE_COMPLETE === "true";
     return new ProbedRuntime(ctx, env, { ...options, isStorageComplete });

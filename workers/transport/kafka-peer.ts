@@ -1,13 +1,14 @@
 // The Kafka connections to one other controller, and the log lines about their failures.
 
 import type { RestoreOrigin } from "../../src/controller/api/restore.ts";
+import type { PeerProblem } from "../../src/controller/health/peer-watch.ts";
 import type { KnownQuorum } from "../../src/controller/node-event.ts";
 import type { PeerSoftware } from "../../src/controller/quorum/apache-peers.ts";
 import { clipped, type LogFields } from "../../src/controller/quorum/event-lines.ts";
 import { type Dialer, type DialRequest, PeerFailure } from "../bindings/dial.ts";
 import { DialedConnection } from "./dialed-connection.ts";
-import { PeerChannel } from "./peer-channel.ts";
-import { type Expectation, identify, softwareOf } from "./peer-identification.ts";
+import { isLasting, PeerChannel } from "./peer-channel.ts";
+import { ConflictFailure, type Expectation, identify, softwareOf } from "./peer-identification.ts";
 import { asError, MAX_PENDING_PER_PEER } from "./peer-transport.ts";
 
 /**
@@ -26,12 +27,16 @@ export interface PeerOptions {
   onOrigin?(origin: RestoreOrigin): void;
   /** Called for each new connection to a controller with a known id, before it carries a call. */
   onSoftware?(id: number, software: PeerSoftware): void;
+  /** Called for each attempt that fails until an operator acts, and with null for each new connection. */
+  onProblem?(id: number, problem: PeerProblem | null): void;
   log(event: string, fields: LogFields): void;
 }
 
 /** As many as a controller accepts from all gateways. */
 const MAX_PENDING_GATEWAY_CALLS = 4096;
 const IDENTIFY_TIMEOUT_MS = 10_000;
+/** A peer that starts can refuse connections until it has loaded its credentials and ACLs. */
+const MIN_REFUSED_TICKS = 5;
 
 export class KafkaPeer {
   readonly endpoint: DialRequest;
@@ -56,9 +61,7 @@ export class KafkaPeer {
     const channel = (name: ChannelName): PeerChannel =>
       new PeerChannel({
         open: () => this.#open(name),
-        // A failed connection closes itself.
-        probe: (connection) =>
-          void identify(connection, () => this.#expectation()).catch(() => null),
+        probe: (connection) => void this.#probe(connection),
         maxPending: name === "gateway" ? MAX_PENDING_GATEWAY_CALLS : MAX_PENDING_PER_PEER,
         hasTimeouts: name !== "gateway",
       });
@@ -130,20 +133,39 @@ export class KafkaPeer {
     }
   }
 
+  async #probe(connection: DialedConnection): Promise<void> {
+    try {
+      await identify(connection, () => this.#expectation());
+    } catch (error) {
+      // An empty peer has joined another generation. After other errors the connection closes itself.
+      if (error instanceof ConflictFailure) connection.close(error);
+    }
+  }
+
   #onSuccess(): void {
+    this.#report(this.#id, null);
     for (const channel of Object.values(this.channels)) channel.resetIfSilent();
     if (this.#loggedCauses.size > 0) this.#log("peer-restored", {});
     this.#loggedCauses.clear();
     this.#failing = null;
   }
 
-  #onFailure({ cause, message }: PeerFailure): void {
+  #onFailure(failure: PeerFailure): void {
+    const { cause, message } = failure;
     if (this.#failing?.cause !== cause) this.#failing = { cause, tick: this.#ticks };
+    if (failure instanceof ConflictFailure) this.#report(failure.nodeId, failure.conflict);
+    else if (isLasting(failure) && this.#ticks >= this.#failing.tick + MIN_REFUSED_TICKS)
+      this.#report(this.#id, { kind: "refused", reason: `${cause}, ${clipped(message)}` });
     // A peer that starts or stops also breaks off handshakes, and the advice would mislead.
     if (cause === "handshake-failed" && this.#ticks < this.#failing.tick + 2) return;
     if (this.#loggedCauses.has(cause)) return;
     this.#loggedCauses.add(cause);
     this.#log("peer-failed", { cause, detail: clipped(message) });
+  }
+
+  #report(id: number, problem: PeerProblem | null): void {
+    // An address that a client has named is no part of the quorum.
+    if (!this.#isClosed && this.#id !== -1 && id >= 0) this.#options.onProblem?.(id, problem);
   }
 
   #log(event: string, fields: LogFields): void {

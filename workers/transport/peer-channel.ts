@@ -155,6 +155,6 @@ export class PeerChannel {
  * Whether only an operator can end the failure, so that requests need not repeat the handshakes. After any other failure the
  * peer may just have started, and may already lead.
  */
-function isLasting({ cause }: PeerFailure): boolean {
+export function isLasting({ cause }: PeerFailure): boolean {
   return cause !== "unreachable" && cause !== "handshake-failed";
 }

@@ -4,6 +4,7 @@ import * as v from "valibot";
 import { ErrorCode } from "../../src/base/error-code.ts";
 import type { RestoreOrigin } from "../../src/controller/api/restore.ts";
 import { COUNT, ID } from "../../src/controller/health/peer-messages.ts";
+import type { QuorumConflict } from "../../src/controller/health/peer-watch.ts";
 import type { KnownQuorum } from "../../src/controller/node-event.ts";
 import type { PeerSoftware } from "../../src/controller/quorum/apache-peers.ts";
 import { APIS } from "../../src/protocol/apis.ts";
@@ -22,8 +23,26 @@ export interface Expectation extends Omit<KnownQuorum, "endpoints"> {
   readonly ownId: number;
   /** Negative for a bootstrap server, which can be any controller. -1 for an address that a client has named. */
   readonly peerId: number;
-  /** Called if this controller is empty, and the peer belongs to a newer generation. */
+  /** Called if this controller is empty, and the peer belongs to a newer generation that has had a leader. */
   onOrigin(origin: RestoreOrigin): void;
+}
+
+const CONFLICT_DETAILS = {
+  "former-voter": "it belongs to the quorum from before a recovery or a restore",
+  "newer-quorum": "it belongs to a quorum that a recovery or a restore has created",
+} as const;
+
+/** The peer belongs to another generation. */
+export class ConflictFailure extends PeerFailure {
+  /** Negative for an Apache controller that is a bootstrap server. */
+  readonly nodeId: number;
+  readonly conflict: QuorumConflict;
+
+  constructor(nodeId: number, conflict: QuorumConflict) {
+    super(conflict.kind, CONFLICT_DETAILS[conflict.kind]);
+    this.nodeId = nodeId;
+    this.conflict = conflict;
+  }
 }
 
 const FIRST_VERSION_WITH_PRE_VOTE = 2;
@@ -42,6 +61,7 @@ const IDENTITY = v.object({
   clusterId: v.nullable(v.string()),
   generation: v.nullable(ID),
   origin: v.optional(ORIGIN),
+  hasHadLeader: v.optional(v.boolean(), false),
   refusal: v.nullable(v.string()),
 });
 
@@ -78,21 +98,21 @@ export async function identify(
 }
 
 function requireGeneration(
-  { generation, origin }: v.InferOutput<typeof IDENTITY>,
+  { nodeId, generation, origin, hasHadLeader }: v.InferOutput<typeof IDENTITY>,
   expected: Expectation,
 ): void {
   if (generation === null || generation === expected.generation) return;
-  if (generation < expected.generation) throw formerVoter();
-  const detail = `it belongs to the quorum that has replaced this one in epoch ${generation}`;
-  // `newer-quorum` stops this controller for good, which a request to add a voter must not cause.
-  if (expected.peerId === -1) throw new PeerFailure("different-cluster", detail);
-  if (!expected.isEmpty || origin === undefined) throw new PeerFailure("newer-quorum", detail);
+  if (generation < expected.generation || origin === undefined)
+    throw new ConflictFailure(nodeId, { kind: "former-voter" });
+  // Joining is permanent. Neither an address that a client has named, nor one restored voter of several may cause it.
+  const mayJoin = expected.isEmpty && expected.peerId !== -1 && hasHadLeader;
+  if (!mayJoin)
+    throw new ConflictFailure(nodeId, {
+      kind: "newer-quorum",
+      sourceEnd: origin.snapshotId,
+      hasHadLeader,
+    });
   expected.onOrigin(origin);
-}
-
-function formerVoter(): PeerFailure {
-  const detail = "it belongs to a quorum that a recovery or a restore has replaced. Stop it";
-  return new PeerFailure("former-voter", detail);
 }
 
 export function servesControllerCall(connection: DialedConnection): boolean {
@@ -112,10 +132,10 @@ export function softwareOf(connection: DialedConnection): PeerSoftware {
  */
 async function identifyByVote(
   connection: DialedConnection,
-  { clusterId, generation }: Expectation,
+  { clusterId, generation, peerId }: Expectation,
 ): Promise<string | null> {
   const refusal = await sendWithoutPartition(connection, "vote", clusterId);
-  if (generation > 0) throw formerVoter();
+  if (generation > 0) throw new ConflictFailure(peerId, { kind: "former-voter" });
   return refusal;
 }
 

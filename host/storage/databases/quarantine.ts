@@ -1,7 +1,7 @@
 // Moves a damaged database out of the way of its controller. A marker beside the database is written first, and stays until
 // the controller has recovered. So after a crash at any point the move is completed, and the controller is told of its loss.
 
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { copyFileSync, existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { createPrivateFolder, flush, writeDurableFile } from "../secrets/private-files.ts";
 
@@ -34,6 +34,34 @@ export function quarantine(database: string, controllerId: number, detail: strin
   for (const other of older.filter((one) => one !== first))
     rmSync(join(quarantineOf(database), other), { recursive: true });
   return join(quarantineOf(database), name);
+}
+
+/**
+ * Copies the files of an intact database that no process uses to a new folder, which it returns. The controller keeps its vote.
+ * Only an operator deletes the folder, because it may have the only copy of committed records.
+ */
+export function quarantineCommitted(database: string, controllerId: number): string {
+  const parent = quarantineOf(database);
+  const staging = join(parent, "copying");
+  const folderOf = (number: number) => join(parent, `committed-${controllerId}.${number}`);
+  let number = 1;
+  while (existsSync(folderOf(number))) number += 1;
+  rmSync(staging, { recursive: true, force: true });
+  createPrivateFolder(staging);
+  for (const from of DATABASE_FILES.map((suffix) => database + suffix).filter(existsSync)) {
+    copyFileSync(from, join(staging, basename(from)));
+    flush(join(staging, basename(from)));
+  }
+  flush(staging);
+  renameSync(staging, folderOf(number));
+  for (const changed of [parent, dirname(parent)]) flush(changed);
+  return folderOf(number);
+}
+
+/** The database in one folder of a quarantine; null for another folder. */
+export function databaseIn(folder: string): string | null {
+  const name = readdirSync(folder).find((one) => /^[0-9a-f]{64}\.sqlite$/.test(one));
+  return name === undefined ? null : join(folder, name);
 }
 
 /** Completes a move that a crash has interrupted. */

@@ -13,7 +13,7 @@ import { AUTHENTICATION_REQUIRED } from "../../../workers/gateway/auth/access.ts
 import { controllerIdsOf } from "../../storage/data/controller-ids.ts";
 import { isHostRunning } from "../../storage/data/data-lock.ts";
 import { recordedProtection } from "../../storage/data/start-properties.ts";
-import { lossOf, quarantinedDatabases } from "../../storage/databases/quarantine.ts";
+import { databaseIn, lossOf, quarantinedDatabases } from "../../storage/databases/quarantine.ts";
 import {
   databasePaths,
   findDatabase,
@@ -62,6 +62,12 @@ export function readDataFolder(
   return { copies: [...intact, ...damaged], errors };
 }
 
+/** The copy in one folder of a quarantine; null for another folder. It does not count as a voter that was read. */
+export function readQuarantined(folder: string, workspace: Workspace): MetadataCopy | null {
+  const database = databaseIn(folder);
+  return database === null ? null : copyOf(workspace.openDatabase(database), folder, null);
+}
+
 function damagedDatabases(data: string, id: number): string[] {
   const paths = databasePaths(data, id);
   const isRecovering = paths.some((path) => lossOf(path) !== null);
@@ -69,11 +75,12 @@ function damagedDatabases(data: string, id: number): string[] {
   return [...paths, ...quarantined].filter(existsSync);
 }
 
-function copyOf(sql: Sql, path: string, id: number): MetadataCopy | null {
+function copyOf(sql: Sql, path: string, id: number | null): MetadataCopy | null {
   const stores = sqlSourceStores(sql);
   const { formats, log, elections } = stores;
   const document = formats.load();
-  const node = document?.node ?? document?.controllers.find((controller) => controller.id === id);
+  const node =
+    id === null ? null : (document?.node ?? document?.controllers.find((one) => one.id === id));
   if (document === null || node === undefined) return null;
   const snapshots = new Snapshots(stores.snapshots);
   const from = (start: Snapshot | null) => ({

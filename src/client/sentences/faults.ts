@@ -1,4 +1,4 @@
-/** The faults of controllers in words, for `quorate status`, `quorate start` and the console. */
+/** The faults of controllers in words, for `quorate status`, `quorate doctor`, `quorate start` and the console. */
 
 import type { ControllerFault, KafkaQuorumMemberList } from "../generated/types.ts";
 
@@ -31,7 +31,7 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
   "committed-records-lost": {
     cause: "The leader lacks records that were committed, so acknowledged changes are lost.",
     remedy:
-      "Repeat the lost changes from the audit log, and check the other disks. A restart of this controller ends the fault.",
+      "Repeat the lost changes from the audit log, or return to the quarantined log with `quorate recover`. Check the other disks. A restart of this controller ends the fault.",
   },
   "state-diverged": {
     cause: "The metadata differs from that of the majority, also after a repair.",
@@ -55,6 +55,21 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
     cause: "Properties that protect the cluster differ between the controllers.",
     remedy:
       "Give all controllers the same values, and restart those that you change. Until then the rules depend on which controller answers.",
+  },
+  "peer-refused": {
+    cause: "Another voter runs, but the two controllers do not accept each other.",
+    remedy: "Correct the address, the certificate or the credentials that the detail names.",
+  },
+  "quorum-conflict": {
+    cause:
+      "Controllers from before and from after a recovery or a restore are running, and they are separate quorums.",
+    remedy:
+      "Run `quorate status` on both sides, and stop one side. Format new directories for its controllers, and run `quorate voter add` or `quorate voter replace`: see docs/operating/recovery.md#two-quorums.",
+  },
+  "broker-ahead": {
+    cause: "Brokers have newer metadata than the quorum, so they get no further changes.",
+    remedy:
+      "To keep their metadata, stop the controllers and run `quorate recover` with the directory of such a broker as `--use`. To discard it, restart the brokers without `__cluster_metadata-0`. Read docs/operating/backup.md#brokers-with-newer-metadata first.",
   },
   "disk-full": {
     cause: "The disk is full.",
@@ -81,6 +96,9 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
   },
 };
 
+/** An empty controller cannot report this itself: only the other controllers know that it is a voter. */
+const EMPTY_VOTER = "controller-empty";
+
 const UNKNOWN: FaultText = {
   cause: "This build does not know the fault.",
   remedy: "See docs/operating/faults.md of the controller's build.",
@@ -94,14 +112,19 @@ export interface NamedFault {
   readonly detail: string | null;
 }
 
-export function faultText(name: string): FaultText {
+export function faultText({ controllerId, name }: Omit<NamedFault, "detail">): FaultText {
+  if (name === EMPTY_VOTER) {
+    const remedy = `Run \`quorate voter replace ${controllerId}\`.`;
+    return { cause: "The voter has lost its storage.", remedy };
+  }
   return Object.hasOwn(FAULT_TEXTS, name) ? FAULT_TEXTS[name as ControllerFault["name"]] : UNKNOWN;
 }
 
 export function faultsOfMembers({ data }: KafkaQuorumMemberList): NamedFault[] {
-  return data.flatMap(({ controller_id: controllerId, faults }) =>
-    faults.map(({ name, detail }) => ({ controllerId, name, detail })),
-  );
+  return data.flatMap(({ controller_id: controllerId, state, faults }) => [
+    ...faults.map(({ name, detail }) => ({ controllerId, name, detail })),
+    ...(state?.role === "unformatted" ? [{ controllerId, name: EMPTY_VOTER, detail: null }] : []),
+  ]);
 }
 
 /** The faults in the text of `/metrics`, which names them also while no controller can list the members. */
@@ -118,6 +141,6 @@ export function faultsOfMetrics(metrics: string): NamedFault[] {
 
 /** One line with the name, the cause, the remedy and the detail. */
 export function faultSentence({ controllerId, name, detail }: NamedFault): string {
-  const { cause, remedy } = faultText(name);
+  const { cause, remedy } = faultText({ controllerId, name });
   return `Controller ${controllerId}: ${name}. ${cause} ${remedy}${detail === null ? "" : ` (${detail})`}`;
 }

@@ -15,6 +15,8 @@ export const WITHHOLD_TEXTS = {
   "record-rejected": "It votes for no log that ends with the record that it has rejected.",
   "apply-failed":
     "It votes, but cannot lead, because it cannot apply its log. Run `quorate verify`.",
+  "quorum-replaced":
+    "A recovery or a restore has created another quorum. To keep this one instead, stop the controllers of the other.",
   "clock-skewed": "It votes, but gives the voters with a correct clock 3 s to be elected.",
 } as const;
 

@@ -1,5 +1,8 @@
 /**
- * The faults of a controller. Each name also has an entry in `src/client/sentences/faults.ts`, a rule in ops/alerts.yml and a
+ * The faults of a controller: the one list of conditions that need an operator, for `quorate status`, `quorate doctor`, the
+ * console and the alerts. A rule that refuses work until an operator acts must raise one.
+ *
+ * Each name also has an entry in `src/client/sentences/faults.ts`, a rule in ops/alerts.yml and a
  * section in docs/operating/faults.md.
  */
 
@@ -24,6 +27,12 @@ export const FAULT_NAMES = [
   "clock-skewed",
   /** Another voter has other values of properties that protect the cluster. */
   "properties-differ",
+  /** Another voter runs, but a certificate, a password, a permission or its identity prevents a connection. */
+  "peer-refused",
+  /** Controllers from before and from after a recovery or a restore are running. */
+  "quorum-conflict",
+  /** This leader sends no records to brokers that have metadata which its log lacks. */
+  "broker-ahead",
   /** A write has failed because the disk is full. The host or the gateway reports this fault and the following ones. */
   "disk-full",
   /** A write has failed because the file system is read-only. */

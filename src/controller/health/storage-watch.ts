@@ -23,6 +23,14 @@ const REPAIR_PAUSE_MS = 1000;
 const HANDOVER_INTERVAL_MS = 10_000;
 /** The leader passes new acknowledged offsets on this often, so that they outlast it. */
 const SHARE_INTERVAL_MS = 5000;
+/** The faults that explain why a controller fetches its log again. */
+const REPAIR_FAULTS = [
+  "state-damaged",
+  "log-damaged",
+  "storage-lost",
+  "storage-copied",
+  "committed-records-lost",
+] as const;
 
 interface StorageWatchParts {
   readonly settings: Settings;
@@ -51,7 +59,7 @@ export class StorageWatch {
     const { replica, faults, peerMessages, settings } = parts;
     this.#acknowledged = new AcknowledgedOffsets(replica, settings.controllerId);
     this.#nextShareMs = nowMs + SHARE_INTERVAL_MS;
-    if (replica.isRefetching && faults.current.every(({ name }) => name === "properties-differ")) {
+    if (replica.isRefetching && !REPAIR_FAULTS.some((name) => faults.has(name))) {
       faults.raise("log-damaged", "the repair continues after a restart", nowMs);
     }
     const senderOf = ({ report }: { readonly report: VoterReport | null }) => report?.id ?? null;

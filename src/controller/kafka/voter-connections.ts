@@ -23,6 +23,7 @@ import type { PeerMessages } from "../health/peer-messages.ts";
 import type { ControllerConfig } from "../quorum/controller-config.ts";
 import { clipped } from "../quorum/event-lines.ts";
 import type { EventLog } from "../quorum/event-log.ts";
+import { hasHadLeader } from "../restore/generation.ts";
 import type { KafkaConnection } from "./kafka-connection.ts";
 import type { DecodedRequest } from "./kafka-requests.ts";
 import { claimedVoterId, isVoterId } from "./voter-impersonation.ts";
@@ -32,6 +33,8 @@ export interface CallHandlers {
   identity(): Omit<ControllerIdentity, "refusal">;
   /** See `restore/generation.ts`. */
   generation(): number;
+  /** A client with the rights of this voter belongs to an earlier generation. */
+  onFormerVoter(id: number, nowMs: number): void;
   /**
    * The response to a ConfirmLeader request or a peer message of the controller `senderId`, which is empty after a failure. Null
    * for other bytes: a request of Raft must pass the check of the voter that it names.
@@ -57,9 +60,21 @@ interface VoterConnectionsOptions {
 
 interface CheckedRequest {
   readonly request: DecodedRequest;
-  /** Absent unless the request is sent in the name of a voter, on a controller listener. */
+  /** Absent unless the request is sent on a controller listener, and is refused or in the name of a voter. */
   readonly voterClaim?: "granted" | Refusal;
 }
+
+/** Kafka handles this error like a failed connection, and asks another controller. */
+const NO_LEADER_YET = new Refusal(
+  ErrorCode.BROKER_NOT_AVAILABLE,
+  "The restored quorum has not elected a leader yet.",
+);
+
+/** Not CLUSTER_AUTHORIZATION_FAILED, which would end an Apache controller whose quorum may still work. */
+const OTHER_GENERATION = new Refusal(
+  ErrorCode.UNKNOWN_SERVER_ERROR,
+  "A recovery or a restore has put the two controllers into separate quorums.",
+);
 
 export class VoterConnections {
   readonly #options: VoterConnectionsOptions;
@@ -70,7 +85,7 @@ export class VoterConnections {
 
   /** Checks a request of Kafka's protocol. Returns it without the fields that its client must not set. */
   check(
-    replica: Pick<Replica, "voters" | "waitsAsSoleVoter">,
+    replica: Pick<Replica, "voters" | "logEnd" | "waitsAsSoleVoter">,
     connection: KafkaConnection,
     decoded: DecodedRequest,
     nowMs: number,
@@ -79,11 +94,14 @@ export class VoterConnections {
     const { api, body } = request;
     if (connection.client.listener === null || body === null) return { request };
     // Even the refusal of an observer's fetch would name the epoch.
-    const former = connection.generation === undefined ? null : this.#refusalAsFormer(connection);
-    if (former !== null) return { request, voterClaim: former };
+    const other = connection.generation === undefined ? null : this.#generationRefusal(connection);
+    if (other !== null) return { request, voterClaim: other };
     const { config } = this.#options;
     const voterId = claimedVoterId(api, body, (id) => isVoterId(config, replica, id));
-    if (voterId === null) return { request };
+    if (voterId === null) {
+      const isWithheld = api === "fetch" && this.#hidesEpoch(connection, replica);
+      return isWithheld ? { request, voterClaim: NO_LEADER_YET } : { request };
+    }
     const refusal = this.#admit(connection, voterId, nowMs);
     const voterClaim = refusal === null ? "granted" : this.#survivable(refusal, voterId);
     const isTrusted = config.voterPrincipals.size === 0 || config.voterPrincipals.has(voterId);
@@ -91,6 +109,16 @@ export class VoterConnections {
     // Any listed principal can claim an unlisted id. This controller would present its password at the announced endpoint.
     const announcement = { ...(body as RequestOf<typeof api>), leaderEndpoints: [] };
     return { request: { ...request, body: announcement }, voterClaim };
+  }
+
+  /**
+   * A broker stores the highest epoch that it hears of, and could then never follow the former quorum again. It must not learn the
+   * epoch of a generation that may never elect a leader.
+   */
+  #hidesEpoch(connection: KafkaConnection, replica: Pick<Replica, "logEnd">): boolean {
+    const generation = this.#options.calls.generation();
+    const isController = connection.generation !== undefined;
+    return generation > 0 && !isController && !hasHadLeader(generation, replica.logEnd);
   }
 
   /** An Apache controller exits after CLUSTER_AUTHORIZATION_FAILED. A mistake in the properties of this one must not stop it. */
@@ -128,7 +156,7 @@ export class VoterConnections {
     }
     if (refusal !== null) {
       const isServed =
-        kind === "peer" && !this.#refusalAsFormer(connection) && this.#mayReadLog(connection);
+        kind === "peer" && !this.#generationRefusal(connection) && this.#mayReadLog(connection);
       const response = isServed ? calls.respondToObserver(payload) : null;
       if (response !== null) return encodeCallResponse(correlationId, response);
       return encodeCallError(correlationId, refusal.errorCode, reason ?? "");
@@ -153,18 +181,19 @@ export class VoterConnections {
   }
 
   /** An Apache controller names no generation. After an import, it can only be a former voter. */
-  #refusalAsFormer({ generation = 0 }: KafkaConnection): Refusal | null {
-    if (generation === null || generation >= this.#options.calls.generation()) return null;
-    const message = "A recovery or a restore has replaced the quorum of this controller.";
-    return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message);
+  #generationRefusal({ generation = 0 }: KafkaConnection): Refusal | null {
+    const isSame = generation === null || generation === this.#options.calls.generation();
+    return isSame ? null : OTHER_GENERATION;
   }
 
   /** Logs and returns why the connection must not act as this voter; null if it may. */
   #admit(connection: KafkaConnection, voterId: number, nowMs: number): Refusal | null {
-    const { config, parts, events, onAdmitted } = this.#options;
-    const { client } = connection;
+    const { config, parts, events, calls, onAdmitted } = this.#options;
+    const { client, generation } = connection;
     const refusal =
-      voterRefusal(config, parts(), client, voterId) ?? this.#refusalAsFormer(connection);
+      voterRefusal(config, parts(), client, voterId) ?? this.#generationRefusal(connection);
+    if (refusal === OTHER_GENERATION && (generation ?? 0) < calls.generation())
+      calls.onFormerVoter(voterId, nowMs);
     if (refusal === null) onAdmitted(connection);
     else {
       const peer = { host: client.host, principal: clipped(client.principal), voterId };

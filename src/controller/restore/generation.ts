@@ -4,6 +4,7 @@
  */
 
 import type { ControllerIdentity } from "../../protocol/controller-call.ts";
+import type { EpochEnd } from "../../raft/storage/raft-log.ts";
 import type { FormatDocument } from "../api/format-document.ts";
 import type { RestoreOrigin } from "../api/restore.ts";
 
@@ -12,14 +13,32 @@ export function generationOf(origin: RestoreOrigin | undefined): number {
   return origin?.excludesFormerVoters === true ? origin.epoch : 0;
 }
 
+/** Whether a log shows that its generation has elected a leader. The first epoch of a generation has none. */
+export function hasHadLeader(generation: number, logEnd: EpochEnd | undefined): boolean {
+  return logEnd !== undefined && logEnd.epoch > generation;
+}
+
+interface OwnState {
+  readonly clusterId: string | null;
+  readonly isEmpty: boolean;
+  readonly logEnd?: EpochEnd | undefined;
+}
+
 /** What a controller tells a peer that connects. An empty one that has not learned a generation names none. */
 export function identityOf(
   nodeId: number,
-  { clusterId, isEmpty }: { readonly clusterId: string | null; readonly isEmpty: boolean },
+  { clusterId, isEmpty, logEnd }: OwnState,
   origin: RestoreOrigin | undefined,
 ): Omit<ControllerIdentity, "refusal"> {
   const generation = generationOf(origin);
-  if (generation > 0) return { nodeId, clusterId, generation, origin };
+  if (generation > 0)
+    return {
+      nodeId,
+      clusterId,
+      generation,
+      origin,
+      hasHadLeader: hasHadLeader(generation, logEnd),
+    };
   return { nodeId, clusterId, generation: isEmpty ? null : 0 };
 }
 

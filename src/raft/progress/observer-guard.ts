@@ -30,8 +30,6 @@ interface GuardOptions {
   readonly hadApacheLeader?: () => boolean;
   /** The size of a log that starts at offset 0. */
   readonly logBytes: () => number;
-  /** Called when a broker is found to be ahead, and not again while it keeps fetching. */
-  readonly onAhead: (broker: BrokerAhead) => void;
 }
 
 interface Report {
@@ -130,7 +128,6 @@ export class ObserverGuard {
     if (!this.#ahead.has(replica.id)) {
       this.#expire(nowMs);
       if (this.#ahead.size >= MAX_REPORTED) return;
-      this.#options.onAhead(broker);
     }
     const divergedEpoch = hasDiverged ? lastFetchedEpoch : null;
     this.#ahead.set(replica.id, { broker, lastFetchMs: nowMs, divergedEpoch });

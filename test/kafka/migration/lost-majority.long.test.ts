@@ -78,10 +78,9 @@ test("a running broker continues after the loss of two controllers and then of a
   await loseDisks(second, third);
   await recover("from-survivor", "--accept", "unverified");
   expect(await usersOf(client)).toEqual(["committed"]);
-  expect(await Promise.all([second, third].map((one) => returnWithLostDisk(one)))).toEqual([
-    78, 78,
-  ]);
+  await Promise.all([second, third].map((one) => returnWithLostDisk(one)));
   await session.createTopic("after-return", TOPIC);
+  await Promise.all([second.stop(), third.stop()]);
 
   for (const controller of [second, third]) await rejoin(controller, quorum, first);
   const offsets = new Map<string, number>([["committed", 0]]);

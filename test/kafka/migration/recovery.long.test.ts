@@ -50,8 +50,8 @@ test("running brokers survive the restore of an old backup with all their messag
   expect((await client.topics.list().all()).map((topic) => topic.topic_name)).toEqual(["before"]);
   const reports = () => cluster.events.filter((line) => line.includes('"broker-ahead"'));
   await expect
-    .poll(() => new Set(reports().map((line) => JSON.parse(line).brokerId)), SOON)
-    .toEqual(new Set([11, 12]));
+    .poll(() => reports().map((line) => JSON.parse(line).detail), SOON)
+    .toContain("brokers 11, 12");
   await expectAllMessages("restored");
 });
 

@@ -88,6 +88,7 @@ class EchoNode implements ControllerNode {
         return this.#onTick(nowMs);
       case "added-controllers":
       case "peer-origin":
+      case "peer-problem":
       case "peer-software":
       case "resign":
         return [];

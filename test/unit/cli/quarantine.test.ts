@@ -7,6 +7,7 @@ import {
   readFileSync,
   renameSync,
   symlinkSync,
+  unlinkSync,
   writeFileSync,
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -92,12 +93,37 @@ test("a database that fails while it is used is moved before the next start", ()
   expect(send("database-failed", 2, { reason: CORRUPT })).toBe(
     "the database of controller 2 is damaged",
   );
-  expect(guard.beforeStart()).toEqual({ LOST_STORAGE: JSON.stringify({ 2: CORRUPT }) });
+  expect(guard.beforeStart()).toEqual({
+    LOST_STORAGE: JSON.stringify({ 2: CORRUPT }),
+    QUARANTINED_LOGS: "{}",
+  });
   send("storage-lost", 2);
   send("role-changed", 2);
   expect([existsSync(database), lossOf(database)]).toEqual([false, CORRUPT]);
   send("fault-cleared", 2, { fault: "storage-lost" });
-  expect(guard.beforeStart()).toEqual({ LOST_STORAGE: "{}" });
+  expect(guard.beforeStart()).toEqual({ LOST_STORAGE: "{}", QUARANTINED_LOGS: "{}" });
+});
+
+test("committed records are copied before the next start, which fails without the copy, and later damage does not delete them", () => {
+  const { data, database, write, copies } = newFolder();
+  const { guard, send } = newGuard(data);
+  expect(send("quarantine-requested", 2, { detail: "offsets 5 to 9" })).toBe(
+    "the log of controller 2 is copied into quarantine",
+  );
+  symlinkSync("absent", copies);
+  expect(() => guard.beforeStart()).toThrow("quarantine");
+  unlinkSync(copies);
+  const folder = join(copies, "committed-2.1");
+  expect(guard.beforeStart()).toEqual({
+    LOST_STORAGE: "{}",
+    QUARANTINED_LOGS: JSON.stringify({ 2: `offsets 5 to 9; they are kept in ${folder}` }),
+  });
+  expect(guard.beforeStart().QUARANTINED_LOGS).toBe("{}");
+  for (let count = 0; count < 4; count++) {
+    quarantine(database, 2, "damage");
+    write("later");
+  }
+  expect(readFileSync(join(folder, `${basename(database)}-wal`), "utf8")).toBe("original-wal");
 });
 
 test("a failing database stays in place while another controller is repaired", () => {

@@ -2,9 +2,12 @@
 
 import { expect, test } from "vitest";
 import { readStatus } from "../../../cli/command/status.ts";
+import { collectFacts } from "../../../cli/doctor/collect-facts.ts";
+import { reportOf } from "../../../cli/doctor/report.ts";
 import { faultSentence, faultsOfMetrics } from "../../../src/client/sentences/faults.ts";
 import { readProgress } from "../../../workers/gateway/backup/restore-cluster.ts";
 import { realTimers } from "../../../workers/gateway/http/timers.ts";
+import { fetchFrom } from "../controller/kafka/requests.ts";
 import { LiveGateway } from "../gateway/live-gateway.ts";
 import { liveClient } from "./live-client.ts";
 
@@ -40,6 +43,34 @@ test("a voter that is down degrades the quorum, is logged once, and is counted a
   expect((await client.gateway.metrics()).value).toContain(
     `quorate_controller_faults_total{controller_id="${first}",fault="controller-down"} 1`,
   );
+});
+
+test("a broker that gets no metadata has the same line in the status and in the report of the doctor", async () => {
+  const gateway = LiveGateway.formatted();
+  const { client, leader, status } = connect(gateway);
+  const { cluster } = gateway;
+  const { logEndOffset, epoch } = cluster.status(leader);
+  cluster.connect(leader).call("fetch", fetchFrom(cluster, logEndOffset + 100, epoch, 500));
+  const line = faultSentence({ controllerId: leader, name: "broker-ahead", detail: "broker 101" });
+  expect(await status()).toEqual(["degraded", line]);
+  const sources = { others: [], backupPath: undefined, maxBackupAgeMs: 0 };
+  const { checks } = reportOf(
+    await collectFacts({ url: "http://127.0.0.1:8080", client }, sources),
+  );
+  expect(checks[0]).toMatchObject({
+    name: "quorum",
+    findings: [{ status: "warning", message: line }],
+  });
+});
+
+test("an empty voter is listed among the faults, with the command that replaces it", async () => {
+  const gateway = LiveGateway.formatted();
+  const { first, status } = connect(gateway);
+  gateway.intercept = (call, _, id) => (id === first ? { kind: "not-formatted" } : call());
+  expect(await status()).toEqual([
+    "degraded",
+    `Controller ${first}: controller-empty. The voter has lost its storage. Run \`quorate voter replace ${first}\`.`,
+  ]);
 });
 
 test("a voter that misses one call does not degrade the quorum", async () => {

@@ -89,7 +89,7 @@ test("a caller that names a newer generation gains no rights, and does not stop 
     const stream = open(cluster, name);
     const response = call(stream, "identify", encodeGeneration(2_000_000));
     expect(JSON.parse(String(response))).toMatchObject(identity);
-    expect(call(stream, "peer", CLOCK) instanceof Error).toBe(name === "broker");
+    expect(call(stream, "peer", CLOCK)).toBeInstanceOf(Error);
   }
   cluster.run(5000);
   expect(cluster.status(1)).toMatchObject({ epoch, role });

@@ -113,6 +113,7 @@ export class Server {
 /** The transport of a controller that knows one peer. Its timers advance only with `tick`. */
 export class Client {
   readonly lines: Record<string, unknown>[] = [];
+  readonly problems: unknown[] = [];
   readonly transport: KafkaTransport;
   readonly ownId: number;
   readonly peerId: number;
@@ -133,6 +134,7 @@ export class Client {
         isEmpty: false,
         endpoints: new Map([[this.peerId, this.#endpoint]]),
       }),
+      onProblem: (_, problem) => this.problems.push(problem),
       log: (event, fields) => this.lines.push({ event, ...fields }),
     });
   }

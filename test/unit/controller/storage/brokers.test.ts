@@ -95,10 +95,12 @@ test.each([[5n], [-1n]])(
     const broker = { brokerId: 101, endOffset, epoch: cluster.status(cluster.active).epoch };
     expect(cluster.storage().brokersAhead).toEqual([broker]);
     expect(cluster.logged.filter(({ event }) => event === "broker-ahead")).toMatchObject([
-      { fields: broker },
+      { fields: { detail: "broker 101" } },
     ]);
+    expect(cluster.status(cluster.active).faults).toMatchObject([{ name: "broker-ahead" }]);
     cluster.run(10_001);
     expect(cluster.storage().brokersAhead).toEqual([]);
+    expect(cluster.status(cluster.active).faults).toEqual([]);
   },
 );
 

@@ -1,0 +1,126 @@
+/**
+ * Reports running controllers with which this one cannot work, as the faults `quorum-conflict` and `peer-refused`. Each report is
+ * the word of one peer, so nothing is stored, and the report expires when the peer has stopped.
+ */
+
+import { SeededMap } from "../../base/seeded-keys.ts";
+import type { Replica } from "../../raft/replica.ts";
+import type { EpochEnd, StoredLog } from "../../raft/storage/raft-log.ts";
+import type { FaultName } from "../api/faults.ts";
+import type { Faults } from "./faults.ts";
+
+/** A controller of another generation (`restore/generation.ts`). */
+export type QuorumConflict =
+  | { readonly kind: "former-voter" }
+  | {
+      readonly kind: "newer-quorum";
+      /** The end of the log from which the recovery or the restore has started. */
+      readonly sourceEnd: EpochEnd;
+      readonly hasHadLeader: boolean;
+    };
+
+/** Why this controller cannot use a peer that runs. */
+export type PeerProblem = QuorumConflict | { readonly kind: "refused"; readonly reason: string };
+
+interface PeerWatchParts {
+  readonly faults: Faults;
+  /** Both are undefined while the storage is closed. */
+  replica(): Pick<Replica, "isVoter" | "highWatermark"> | undefined;
+  log(): Pick<StoredLog, "committedEndOffset" | "endOffsetForEpoch"> | undefined;
+}
+
+interface Report {
+  readonly problem: PeerProblem;
+  readonly expiryMs: number;
+}
+
+/** A controller repeats a failed attempt to connect every second. */
+const REPORT_MS = 10_000;
+/** More than a quorum has voters. A caller chooses its id. */
+const MAX_REPORTS = 16;
+
+export class PeerWatch {
+  readonly #parts: PeerWatchParts;
+  /** By node id. */
+  readonly #reports = new SeededMap<number, Report>();
+
+  constructor(parts: PeerWatchParts) {
+    this.#parts = parts;
+  }
+
+  /** Whether a peer belongs to a newer generation that has elected a leader. */
+  get hasSuccessor(): boolean {
+    return [...this.#reports.values()].some(
+      ({ problem }) => problem.kind === "newer-quorum" && problem.hasHadLeader,
+    );
+  }
+
+  /** Notes the result of an attempt to connect to a peer; null for a success. */
+  onDialed(id: number, problem: PeerProblem | null, nowMs: number): void {
+    if (problem === null) this.#reports.delete(id);
+    else this.#reports.set(id, { problem, expiryMs: nowMs + REPORT_MS });
+    this.#updateFaults(nowMs);
+  }
+
+  /** Notes a request of a former voter. A recovered quorum does not list that voter, and so never connects to it. */
+  onFormerVoter(id: number, nowMs: number): void {
+    const known = this.#reports.get(id)?.problem;
+    // A request must not replace what a response has shown.
+    const isAccepted = known ? known.kind === "former-voter" : this.#reports.size < MAX_REPORTS;
+    if (isAccepted) this.onDialed(id, { kind: "former-voter" }, nowMs);
+  }
+
+  nextDeadlineMs(): number {
+    let deadlineMs = Number.POSITIVE_INFINITY;
+    if (this.#reports.size === 0) return deadlineMs;
+    for (const { expiryMs } of this.#reports.values()) deadlineMs = Math.min(deadlineMs, expiryMs);
+    return deadlineMs;
+  }
+
+  /** To be called after each batch of events. */
+  settle(nowMs: number): void {
+    if (nowMs < this.nextDeadlineMs()) return;
+    for (const [id, { expiryMs }] of this.#reports) if (expiryMs <= nowMs) this.#reports.delete(id);
+    this.#updateFaults(nowMs);
+  }
+
+  #updateFaults(nowMs: number): void {
+    const conflicts: string[] = [];
+    const refusals: string[] = [];
+    // An observer works without the rights of a voter.
+    const isObserver = this.#parts.replica()?.isVoter === false;
+    for (const [id, { problem }] of [...this.#reports].sort(([a], [b]) => a - b)) {
+      if (problem.kind !== "refused") conflicts.push(`controller ${id} ${this.#describe(problem)}`);
+      else if (!isObserver) refusals.push(`controller ${id}: ${problem.reason}`);
+    }
+    this.#setFault("quorum-conflict", conflicts, nowMs);
+    this.#setFault("peer-refused", refusals, nowMs);
+  }
+
+  #setFault(name: FaultName, details: readonly string[], nowMs: number): void {
+    if (details.length === 0) this.#parts.faults.clear(name, nowMs);
+    else this.#parts.faults.raise(name, details.join("; "), nowMs);
+  }
+
+  #describe(conflict: QuorumConflict): string {
+    if (conflict.kind === "former-voter")
+      return "belongs to the former quorum, which may have committed records that this one lacks";
+    const leader = conflict.hasHadLeader ? "has elected a leader" : "has never had a leader";
+    return `belongs to a new quorum that ${leader}, and ${this.#describeLoss(conflict.sourceEnd)}`;
+  }
+
+  #describeLoss(sourceEnd: EpochEnd): string {
+    const log = this.#parts.log();
+    const own = log?.endOffsetForEpoch(sourceEnd.epoch);
+    // The source can end with uncommitted records that this log has replaced. Epoch 0 stands for a part that is cleaned.
+    const ownEndOffset = own === undefined || own.epoch === 0 ? sourceEnd.endOffset : own.endOffset;
+    const firstOffset = Math.min(sourceEnd.endOffset, ownEndOffset);
+    const endOffset = Math.max(
+      log?.committedEndOffset ?? 0,
+      this.#parts.replica()?.highWatermark ?? 0,
+    );
+    return endOffset > firstOffset
+      ? `lacks the committed offsets ${firstOffset} to ${endOffset - 1} of this controller`
+      : `has its own records from offset ${firstOffset} on`;
+  }
+}

@@ -1,0 +1,20 @@
+// A voter repairs a log with committed records that its leader lacks by discarding it. That log may be their only copy, so on a
+// local host the repair waits: the host ends the process, copies the database, and passes the damage to the next process
+// (`host/workerd/storage-guard.ts`).
+
+import type { Damage } from "../../src/base/damage-error.ts";
+import type { Env } from "../bindings/env.ts";
+
+/** The damage for which the host has copied the database before it started this process; undefined without one. */
+export function quarantinedDamage(env: Env, controllerId: number): Damage | undefined {
+  const detail: string | undefined = JSON.parse(env.QUARANTINED_LOGS ?? "{}")[controllerId];
+  return detail === undefined ? undefined : { part: "committed-records", detail };
+}
+
+/** Whether the repair of `damage` has to wait for the host. */
+export function needsQuarantine(env: Env, controllerId: number, damage: Damage): boolean {
+  if (damage.part !== "committed-records" || env.QUARANTINED_LOGS === undefined) return false;
+  // `quorate follow` keeps its log in place.
+  if (JSON.parse(env.FORMAT_DOCUMENT ?? "{}").isFollower === true) return false;
+  return damage.detail !== quarantinedDamage(env, controllerId)?.detail;
+}
