@@ -1,13 +1,14 @@
 // All commands of `quorate`.
 
 import { createRequire } from "node:module";
-import { Command } from "commander";
+import type { Command } from "commander";
 import { requireSupportedPlatform } from "../host/workerd/platform.ts";
 import { defineBridgeCommand } from "./bridge/bridge-command.ts";
 import { addAccessCommands } from "./command/access-commands.ts";
 import { addClusterCommands } from "./command/cluster-commands.ts";
 import { withConventions } from "./command/command-tree.ts";
 import { addInspectionCommands } from "./command/inspection-commands.ts";
+import { KafkaStyleCommand } from "./command/kafka-spellings.ts";
 import { addSnapshotCommands } from "./command/snapshot.ts";
 import { addVoterCommands } from "./command/voter-commands.ts";
 import { addDeployCommands } from "./deploy/deploy-commands.ts";
@@ -35,7 +36,7 @@ const HOST_COMMANDS = ["start", "controller", "container", "follow"];
 
 /** A new command also needs its task and an example in `help/tasks.ts`. */
 export function createProgram(): Command {
-  const program = new Command("quorate")
+  const program = new KafkaStyleCommand("quorate")
     .description("A KRaft controller quorum without servers")
     .version(createRequire(import.meta.url)("../package.json").version);
   addStartCommand(program);

@@ -14,24 +14,47 @@ const PACKAGE = "org.apache.kafka.common.config.provider";
 const VARIABLE = /\$\{([^}]*?):(?:([^}]*?):)?([^}]*?)\}/g;
 
 /**
- * Replaces the variables of the declared providers, and removes the declarations. Throws for a provider that is not one of
- * Kafka's three, and for a variable without a value, which Kafka would use as it is written.
+ * Replaces the variables of the declared providers, and removes the declarations. A property keeps its text if one of its variables
+ * has no value, because it may be meant for the brokers that share the file.
  */
 export function resolveConfigProviders(properties: Properties): Map<string, string> {
-  const names = listItems(properties.get(PROVIDERS) ?? "");
-  const providers = new Map(names.map((name) => [name, providerOf(properties, name)]));
   const resolved = new Map<string, string>();
-  for (const [property, text] of properties) {
-    if (property === PROVIDERS || property.startsWith(`${PROVIDERS}.`)) continue;
-    const value = text.replace(VARIABLE, (variable, name: string, path = "", key = "") => {
-      const provider = providers.get(name);
-      const found = provider === undefined ? variable : provider(path, key);
-      if (found !== undefined) return found;
-      throw new Error(`Invalid ${property}: the config provider has no value for ${variable}.`);
-    });
-    resolved.set(property, value);
+  for (const [property, text] of withoutDeclarations(properties)) {
+    try {
+      resolved.set(property, resolveValue(properties, property, text));
+    } catch {
+      resolved.set(property, text);
+    }
   }
   return resolved;
+}
+
+/**
+ * Throws the reason if a property that is in use has a variable without a value. Kafka would use the text of the variable, even as
+ * a password.
+ */
+export function requireVariables(
+  properties: Properties,
+  isUsed: (property: string) => boolean,
+): void {
+  for (const [property, text] of withoutDeclarations(properties)) {
+    if (isUsed(property)) resolveValue(properties, property, text);
+  }
+}
+
+function withoutDeclarations(properties: Properties): [string, string][] {
+  return [...properties].filter(
+    ([name]) => name !== PROVIDERS && !name.startsWith(`${PROVIDERS}.`),
+  );
+}
+
+function resolveValue(properties: Properties, property: string, text: string): string {
+  const names = listItems(properties.get(PROVIDERS) ?? "");
+  return text.replace(VARIABLE, (variable, name: string, path = "", key = "") => {
+    const found = names.includes(name) ? providerOf(properties, name)(path, key) : variable;
+    if (found !== undefined) return found;
+    throw new Error(`Invalid ${property}: the config provider has no value for ${variable}.`);
+  });
 }
 
 function providerOf(properties: Properties, name: string): Provider {

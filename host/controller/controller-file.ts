@@ -5,12 +5,15 @@ import { hostname } from "node:os";
 import { resolve } from "node:path";
 import { canonicalIp } from "../../src/base/ip-address.ts";
 import type { FormatDocument } from "../../src/controller/api/format-document.ts";
+import { hasEffect } from "../../src/controller/properties/ignored-properties.ts";
+import type { Properties } from "../../src/controller/properties/listeners.ts";
 import {
   type Address,
   HTTP_LISTENER_PROPERTY,
   type NodeConfig,
   nodeConfig,
 } from "../../src/controller/properties/node-config.ts";
+import { missingJaasWarnings } from "../../src/controller/properties/sasl-config.ts";
 import { VOTER_PRINCIPALS_PROPERTY } from "../../src/controller/properties/voter-principals.ts";
 import {
   DEFAULT_ADMIN_PRINCIPAL,
@@ -38,7 +41,8 @@ import {
   DELEGATION_SECRET_PROPERTY,
   secretFromEnvironment,
 } from "../storage/secrets/secret-sources.ts";
-import { resolveConfigProviders } from "./config-providers.ts";
+import { requireVariables, resolveConfigProviders } from "./config-providers.ts";
+import { withJaasFile } from "./jaas-file.ts";
 
 export interface ControllerFile {
   /** With the overrides, the defaults of the host, and secrets. */
@@ -65,14 +69,13 @@ export function readControllerFile(
   path: string,
   overrides: readonly string[] = [],
 ): ControllerFile {
-  return controllerFileOf(
-    new Map([...parseProperties(readText(path)), ...overrides.map(parseOverride)]),
-  );
+  const replaced = overrides.filter((text) => text !== "").map(parseOverride);
+  return controllerFileOf(new Map([...parseProperties(readText(path)), ...replaced]));
 }
 
 /** Like `readControllerFile`, for the properties as they are written. */
-export function controllerFileOf(written: ReadonlyMap<string, string>): ControllerFile {
-  const given = resolveConfigProviders(written);
+export function controllerFileOf(written: Properties): ControllerFile {
+  const given = withExternalValues(written);
   const secret = secretFromEnvironment("DELEGATION_TOKEN_SECRET_KEY");
   if (secret !== undefined) given.set(DELEGATION_SECRET_PROPERTY, secret);
   const { httpListener, advertisedListeners } = nodeConfig(given);
@@ -96,7 +99,7 @@ export function controllerFileOf(written: ReadonlyMap<string, string>): Controll
   const problem = superUsersProblem(config, DEFAULT_ADMIN_PRINCIPAL);
   if (problem !== null) throw new Error(problem);
   const exposures = networkWarnings(node, config, properties);
-  const warnings = [...exposures];
+  const warnings = [...exposures, ...missingJaasWarnings(given)];
   reportIgnoredProperties(given, node, (line) => warnings.push(line));
   const directories = [node.metadataLogDir, ...node.logDirs].map((one) => resolve(one));
   const isSecured =
@@ -113,6 +116,14 @@ export function controllerFileOf(written: ReadonlyMap<string, string>): Controll
     networkWarnings: exposures,
     warnings,
   };
+}
+
+/** Adds the values of the config providers and of the JAAS file. Throws if the controller needs one that is missing. */
+function withExternalValues(written: Properties): Map<string, string> {
+  const resolved = resolveConfigProviders(written);
+  const node = nodeConfig(resolved);
+  requireVariables(written, (name) => hasEffect(resolved, name, node));
+  return withJaasFile(resolved);
 }
 
 /** The format document in the metadata directory. Throws unless a Quorate controller with these properties may start from it. */

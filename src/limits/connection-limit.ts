@@ -32,12 +32,19 @@ interface Eviction<T> {
 export class ConnectionLimit<T extends LimitedConnection> {
   readonly #maxTotal: number;
   readonly #maxPerAddress: number;
+  readonly #maxByAddress: ReadonlyMap<string, number>;
   readonly #all = new Set<T>();
   readonly #byAddress = new Map<string | null, Set<T>>();
 
-  constructor(maxTotal: number, maxPerAddress = Number.POSITIVE_INFINITY) {
+  /** `maxByAddress` replaces `maxPerAddress` for single addresses. */
+  constructor(
+    maxTotal: number,
+    maxPerAddress = Number.POSITIVE_INFINITY,
+    maxByAddress: ReadonlyMap<string, number> = new Map(),
+  ) {
     this.#maxTotal = maxTotal;
     this.#maxPerAddress = maxPerAddress;
+    this.#maxByAddress = maxByAddress;
   }
 
   /** Adds a connection. If that exceeds a limit, it removes and returns the connection to close, which can be the new one. */
@@ -46,7 +53,10 @@ export class ConnectionLimit<T extends LimitedConnection> {
     const ofAddress = this.#byAddress.get(address) ?? new Set();
     this.#all.add(connection);
     this.#byAddress.set(address, ofAddress.add(connection));
-    if (address !== null && ofAddress.size > this.#maxPerAddress)
+    if (
+      address !== null &&
+      ofAddress.size > (this.#maxByAddress.get(address) ?? this.#maxPerAddress)
+    )
       return this.#evict(ofAddress, connection, "connections-per-address");
     return this.#all.size > this.#maxTotal
       ? this.#evict(this.#all, connection, "connections")

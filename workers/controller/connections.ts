@@ -60,8 +60,9 @@ export class Connections {
     onEvicted: OnEvicted,
     isolate?: IsolateMemory,
   ) {
-    this.#clients = new ConnectionLimit(connections.maxTotal, connections.maxPerAddress);
-    this.#logins = new ConnectionLimit(CONNECTIONS.logins, connections.maxPerAddress);
+    const { maxTotal, maxPerAddress, maxByAddress } = connections;
+    this.#clients = new ConnectionLimit(maxTotal, maxPerAddress, maxByAddress);
+    this.#logins = new ConnectionLimit(CONNECTIONS.logins, maxPerAddress, maxByAddress);
     const memory = new MemoryBudget(clientBufferBytes, isolate);
     this.#unsent = new BufferLimit(memory.share("unsentResponseBytes"));
     this.#unsentOfVoters = new BufferLimit(memory.share("raftResponseBytes"));

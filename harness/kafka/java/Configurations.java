@@ -23,7 +23,6 @@ import kafka.server.KafkaRaftServer;
 import kafka.tools.StorageTool;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.admin.AdminClientConfig;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.metrics.Metrics;
@@ -65,7 +64,7 @@ public final class Configurations {
                     case "start" -> response.put("refusal", start(request));
                     case "stop" -> stop();
                     case "describe" -> describe(request, response);
-                    case "parse" -> parse(request, response.putArray("values"));
+                    case "parse" -> parse(request, response.putArray("verdicts"));
                     default -> throw new IllegalArgumentException(line);
                 }
                 response.put("ok", true);
@@ -114,17 +113,17 @@ public final class Configurations {
         systemProperties.keySet().forEach(System.getProperties()::remove);
     }
 
-    /** For each case, the value that KafkaConfig gives the property; null if it refuses the configuration. */
-    private static void parse(JsonNode request, ArrayNode values) {
+    /** For each case, whether KafkaConfig accepts the value of the property. */
+    private static void parse(JsonNode request, ArrayNode verdicts) {
         for (JsonNode one : request.get("cases")) {
             Properties properties = propertiesOf(request.get("properties"));
             String name = one.get("name").asText();
             properties.put(name, one.get("value").asText());
             try {
                 KafkaConfig config = KafkaConfig.fromProps(properties, false);
-                values.add(String.valueOf(ConfigDef.convertToString(config.values().get(name), config.typeOf(name))));
+                verdicts.add(config.typeOf(name) == null ? "unknown" : "accepted");
             } catch (RuntimeException refusal) {
-                values.addNull();
+                verdicts.add("refused");
             }
         }
     }

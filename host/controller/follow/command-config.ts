@@ -8,8 +8,9 @@ import { parseProperties } from "../../../src/state/java/java-properties.ts";
 import type { Security } from "../../network/dialer/dialer.ts";
 import { ListenerTls } from "../../network/tls/listener-tls.ts";
 import type { WriteLine } from "../../output/write-event.ts";
-import { resolveConfigProviders } from "../config-providers.ts";
+import { requireVariables, resolveConfigProviders } from "../config-providers.ts";
 import { readText } from "../controller-file.ts";
+import { readJaasEntry } from "../jaas-file.ts";
 
 const JAAS_CONFIG = "sasl.jaas.config";
 
@@ -18,7 +19,8 @@ export async function readSecurity(
   path: string | undefined,
   writeLine: WriteLine,
 ): Promise<Security> {
-  const given = resolveConfigProviders(parseProperties(path === undefined ? "" : readText(path)));
+  const written = parseProperties(path === undefined ? "" : readText(path));
+  const given = resolveConfigProviders(written);
   const text = given.get("security.protocol")?.trim() ?? "PLAINTEXT";
   const protocol = SECURITY_PROTOCOLS.find((name) => name === text.toUpperCase());
   if (protocol === undefined) {
@@ -26,6 +28,9 @@ export async function readSecurity(
       `Invalid security.protocol=${text}. Allowed: ${SECURITY_PROTOCOLS.join(", ")}.`,
     );
   }
+  // SASL_SSL uses the properties `sasl.*` and `ssl.*`.
+  const groups = protocol.toLowerCase().split("_");
+  requireVariables(written, (name) => groups.some((group) => name.startsWith(`${group}.`)));
   const login = protocol.startsWith("SASL_") ? loginOf(given) : null;
   if (protocol !== "SSL" && protocol !== "SASL_SSL") return { login, tls: null };
   // A client has no listeners, and no rules for other clients.
@@ -45,10 +50,15 @@ function loginOf(properties: ReadonlyMap<string, string>): SaslLogin {
     );
   }
   const text = properties.get(JAAS_CONFIG);
-  const options = text === undefined ? undefined : parseJaasConfig(text, JAAS_CONFIG).options;
+  const options =
+    text === undefined
+      ? readJaasEntry(["KafkaClient"], mechanism)
+      : parseJaasConfig(text, JAAS_CONFIG).options;
   const [username, password] = [options?.get("username"), options?.get("password")];
   if (!username || !password)
-    throw new Error(`${JAAS_CONFIG} must have the options username and password.`);
+    throw new Error(
+      `${JAAS_CONFIG} must have the options username and password. Without that property, the entry KafkaClient of the JAAS file in KAFKA_OPTS applies.`,
+    );
   const isTokenAuth = options?.get("tokenauth")?.toLowerCase() === "true";
   return { mechanism, username, password, isTokenAuth };
 }

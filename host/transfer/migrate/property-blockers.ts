@@ -4,14 +4,13 @@ import {
   controllerListenerNames,
   type Properties,
 } from "../../../src/controller/properties/listeners.ts";
-import { refuseUnsupported } from "../../../src/controller/properties/refused-properties.ts";
+import { unsupportedProperties } from "../../../src/controller/properties/refused-properties.ts";
 import { voterLogin } from "../../../src/controller/properties/sasl-config.ts";
 import { controllerConfig } from "../../../src/controller/quorum/controller-config.ts";
 import { listItems } from "../../../src/state/java/java-text.ts";
 import { resolveConfigProviders } from "../../controller/config-providers.ts";
 import { type ControllerFile, controllerFileOf } from "../../controller/controller-file.ts";
 
-const LISTENER_NAMES = "controller.listener.names";
 const AUTHORIZER = "authorizer.class.name";
 
 /** For the refusals that do not say what to do on a running cluster. */
@@ -49,14 +48,12 @@ export function checkProperties(given: Properties): CheckedProperties {
   const properties = attempt(() => asController(resolveConfigProviders(given)));
   if (properties === null) return { blockers: [...blockers], file: null };
   // Each check stops at its first problem, so refused properties are removed before the next one.
-  const listeners = [LISTENER_NAMES, properties.get(LISTENER_NAMES) ?? ""] as const;
-  for (const [name, value] of properties) {
-    const check = () =>
-      name === AUTHORIZER
-        ? controllerConfig({ [name]: value })
-        : refuseUnsupported(new Map([listeners, [name, value]]));
-    if (attempt(check) === null) properties.delete(name);
+  for (const [name, message] of attempt(() => unsupportedProperties(properties)) ?? []) {
+    blockers.add(message);
+    properties.delete(name);
   }
+  const authorizer = { [AUTHORIZER]: properties.get(AUTHORIZER) ?? "" };
+  if (attempt(() => controllerConfig(authorizer)) === null) properties.delete(AUTHORIZER);
   const providers = [...given].filter(([name]) => name.startsWith("config.providers"));
   const file = attempt(() => {
     const read = controllerFileOf(new Map([...providers, ...properties]));

@@ -8,9 +8,9 @@ import {
   TLS_PROPERTIES,
 } from "./definitions/listener-properties.ts";
 import { CLOUDFLARE_PROPERTIES } from "./definitions/quorum-properties.ts";
-import { type Properties, splitProperty, usesSasl, usesTls } from "./listeners.ts";
+import { listenerPrefix, type Properties, splitProperty, usesSasl, usesTls } from "./listeners.ts";
 import { HTTPS_PREFIX, type NodeConfig } from "./node-config.ts";
-import { CLASS_PROPERTIES } from "./refused-properties.ts";
+import { CLASS_PROPERTIES, usesClass } from "./refused-properties.ts";
 import { COMMON_PROPERTIES } from "./typed-property.ts";
 
 /** Both lists are sorted. */
@@ -60,24 +60,31 @@ export function ignoredProperties(
   properties: Properties,
   node: NodeConfig | null,
 ): IgnoredProperties {
-  const ignored = [...properties.keys()].filter((name) => !hasEffect(name, node)).sort();
+  const ignored = [...properties.keys()]
+    .filter((name) => !hasEffect(properties, name, node))
+    .sort();
   return {
     withoutEffect: ignored.filter(isDefined),
     unknown: ignored.filter((name) => !isDefined(name)),
   };
 }
 
-function hasEffect(name: string, node: NodeConfig | null): boolean {
+/** Whether the controller reads the property `name`. */
+export function hasEffect(properties: Properties, name: string, node: NodeConfig | null): boolean {
   const { listener, mechanism, key } = splitProperty(name);
+  if (OF_CONTROLLER.has(name)) return true;
   // The classes that are not refused are those whose behaviour Quorate has.
-  if (OF_CONTROLLER.has(name) || CLASS_PROPERTIES.has(name)) return true;
+  if (CLASS_PROPERTIES.has(name))
+    return node === null || usesClass(name, node.listeners, node.httpListener.protocol === "https");
   if (node === null) return false;
   if (OF_NODE.has(name)) return true;
   if (name === "sasl.mechanism.controller.protocol") {
     return usesSasl(node.listeners[0].securityProtocol);
   }
   const protocols = node.listeners
-    .filter((one) => listener === null || one.name === listener)
+    .filter((one) =>
+      listener === null ? !properties.has(listenerPrefix(one.name) + name) : one.name === listener,
+    )
     .map(({ securityProtocol }) => securityProtocol);
   if (node.httpListener.protocol === "https" && appliesToHttps(name)) return true;
   if (CLASS_PROPERTIES.has(key)) return protocols.length > 0;

@@ -1,8 +1,16 @@
 /** The properties with which a controller does not start, because ignoring them would remove a protection. */
 
 import { trimJava } from "../../state/java/java-text.ts";
-import { controllerListenerNames, type Properties, splitProperty } from "./listeners.ts";
-import { HTTPS_PREFIX } from "./node-config.ts";
+import {
+  controllerListenerNames,
+  controllerListeners,
+  type Listener,
+  type Properties,
+  splitProperty,
+  usesSasl,
+  usesTls,
+} from "./listeners.ts";
+import { HTTP_LISTENER_PROPERTY, HTTPS_PREFIX } from "./node-config.ts";
 
 const SECURITY = "org.apache.kafka.common.security";
 
@@ -24,17 +32,46 @@ export const CLASS_PROPERTIES: ReadonlyMap<string, readonly string[]> = new Map(
   ["ssl.provider", ["SunJSSE"]],
 ]);
 
-/** Throws a RangeError for the first property that is refused. An empty value counts as unset. */
+/** Throws a RangeError for the first property that is refused. */
 export function refuseUnsupported(properties: Properties): void {
-  const listeners = controllerListenerNames(properties);
+  const [message] = unsupportedProperties(properties).values();
+  if (message !== undefined) throw new RangeError(message);
+}
+
+/** The error message for each property that is refused. An empty value counts as unset. */
+export function unsupportedProperties(properties: Properties): Map<string, string> {
+  const messages = new Map<string, string>();
   for (const [name, text] of properties) {
-    const { listener, key } = splitProperty(name.replace(HTTPS_PREFIX, ""));
+    const { key } = splitProperty(name.replace(HTTPS_PREFIX, ""));
     const value = trimJava(text);
-    // A file that brokers share has their listeners too.
-    const isOfBroker = listener !== null && listeners.length > 0 && !listeners.includes(listener);
-    const reason = value === "" || isOfBroker ? null : refusalOf(key, value);
-    if (reason !== null) throw new RangeError(`Unsupported property ${name}: ${reason}`);
+    const reason = value === "" ? null : refusalOf(key, value);
+    if (reason === null || isOnlyForBrokers(properties, name)) continue;
+    messages.set(name, `Unsupported property ${name}: ${reason}`);
   }
+  return messages;
+}
+
+/** Whether a controller with these listeners would use the class in a property without a prefix. */
+export function usesClass(
+  name: string,
+  listeners: readonly Listener[],
+  hasHttps: boolean,
+): boolean {
+  const protocols = listeners.map(({ securityProtocol }) => securityProtocol);
+  if (name.startsWith("ssl.")) return hasHttps || protocols.some(usesTls);
+  if (name === "sasl.client.callback.handler.class") return protocols.some(usesSasl);
+  // A server reads the other classes of SASL only with the prefixes of a listener and a mechanism.
+  return !name.startsWith("sasl.");
+}
+
+/** A file that brokers share also has the classes of their listeners. */
+function isOnlyForBrokers(properties: Properties, name: string): boolean {
+  const names = controllerListenerNames(properties);
+  if (names.length === 0) return false;
+  const { listener } = splitProperty(name);
+  if (listener !== null) return !names.includes(listener);
+  const hasHttps = /^\s*https:/i.test(properties.get(HTTP_LISTENER_PROPERTY) ?? "");
+  return !usesClass(name, controllerListeners(properties).listeners, hasHttps);
 }
 
 function refusalOf(key: string, value: string): string | null {

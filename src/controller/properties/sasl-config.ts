@@ -1,6 +1,11 @@
 /** The SASL properties of the controller listeners, for both sides of a connection. */
 
-import { type JaasConfig, parseJaasConfig } from "../../protocol/sasl/jaas-config.ts";
+import {
+  isPasswordModule,
+  type JaasConfig,
+  loginModuleOf,
+  parseJaasConfig,
+} from "../../protocol/sasl/jaas-config.ts";
 import {
   isSaslMechanism,
   SASL_MECHANISMS,
@@ -43,8 +48,8 @@ const MAX_REAUTH = "connections.max.reauth.ms";
 const FAILURE_DELAY = "connection.failed.authentication.delay.ms";
 /** Kafka's default for both properties that name mechanisms. */
 const DEFAULT_MECHANISM = "GSSAPI";
-const PLAIN_MODULE = "org.apache.kafka.common.security.plain.PlainLoginModule";
-const SCRAM_MODULE = "org.apache.kafka.common.security.scram.ScramLoginModule";
+const JAAS_FILE_HINT =
+  "Without that property, the entry KafkaServer of the file in KAFKA_OPTS=-Djava.security.auth.login.config=<file> applies.";
 
 /** By listener name. Empty without `controller.listener.names`. Throws a RangeError that names the invalid property. */
 export function listenerSecurity(properties: Properties): ReadonlyMap<string, ListenerSecurity> {
@@ -70,14 +75,31 @@ export function listenerSecurity(properties: Properties): ReadonlyMap<string, Li
 export function voterLogin(properties: Properties): SaslLogin | null {
   const [{ name, securityProtocol }] = controllerListeners(properties).listeners;
   if (!usesSasl(securityProtocol)) return null;
-  const given = trimJava(properties.get(VOTER_MECHANISM) ?? DEFAULT_MECHANISM);
-  const mechanism = supported(VOTER_MECHANISM, given);
+  const mechanism = supported(VOTER_MECHANISM, voterMechanism(properties));
   const options = jaasConfig(properties, name, mechanism)?.options;
   const [username, password] = [options?.get("username"), options?.get("password")];
   if (username && password) return { mechanism, username, password };
   throw new RangeError(
-    `Cannot authenticate at other voters: ${jaasProperty(name, mechanism)} must have the options username and password`,
+    `Cannot authenticate at other voters: ${jaasProperty(name, mechanism)} must have the options username and password. ${JAAS_FILE_HINT}`,
   );
+}
+
+/** sasl.mechanism.controller.protocol, which may name an unsupported mechanism. */
+export function voterMechanism(properties: Properties): string {
+  return trimJava(properties.get(VOTER_MECHANISM) ?? DEFAULT_MECHANISM);
+}
+
+/** A sentence for each listener with PLAIN and without a JAAS configuration. Kafka does not start with such a listener. */
+export function missingJaasWarnings(properties: Properties): string[] {
+  return [...listenerSecurity(properties).values()]
+    .filter(
+      ({ name, mechanisms }) =>
+        mechanisms.has("PLAIN") && !properties.has(jaasProperty(name, "PLAIN")),
+    )
+    .map(
+      ({ name }) =>
+        `${jaasProperty(name, "PLAIN")} is not set, so PLAIN accepts only access tokens on the listener ${name}. ${JAAS_FILE_HINT}`,
+    );
 }
 
 function enabledMechanisms(properties: Properties, listener: string): SaslMechanism[] {
@@ -118,20 +140,16 @@ function jaasConfig(
 ): JaasConfig | null {
   const property = jaasProperty(listener, mechanism);
   const text = mechanismProperty(properties, listener, mechanism, JAAS_CONFIG);
-  if (text === undefined) {
-    if (listenerProperty(properties, listener, JAAS_CONFIG) === undefined) return null;
-    throw new RangeError(
-      `Missing ${property}: as in Kafka, a server reads ${JAAS_CONFIG} only with the prefixes of the listener and the mechanism`,
-    );
-  }
+  if (text === undefined) return null;
   const config = parseJaasConfig(text, property);
-  const expected = mechanism === "PLAIN" ? PLAIN_MODULE : SCRAM_MODULE;
-  // Both modules only pass on their options, so Kafka works with either of them.
-  if ([PLAIN_MODULE, SCRAM_MODULE].includes(config.loginModule)) return config;
-  throw new RangeError(`Invalid ${property}: expected the login module ${expected}`);
+  if (isPasswordModule(config)) return config;
+  throw new RangeError(
+    `Invalid ${property}: expected the login module ${loginModuleOf(mechanism)}`,
+  );
 }
 
-function jaasProperty(listener: string, mechanism: SaslMechanism): string {
+/** As in Kafka, a server reads sasl.jaas.config only under this name. */
+export function jaasProperty(listener: string, mechanism: SaslMechanism): string {
   return `${listenerPrefix(listener)}${mechanism.toLowerCase()}.${JAAS_CONFIG}`;
 }
 
@@ -141,6 +159,7 @@ function durationMs(
 ): number {
   const text = given ?? String(SASL_LISTENER_PROPERTIES[property].byDefault);
   const value = parseInteger(text, "LONG");
+  if (value !== null && value < 0n && property === MAX_REAUTH) return 0;
   if (value !== null && value >= 0n) return Math.min(Number(value), Number.MAX_SAFE_INTEGER);
   throw new RangeError(`Invalid ${property}=${text}: expected an integer of at least 0`);
 }

@@ -1,7 +1,10 @@
 /** The static configuration of a controller, like server.properties of an Apache controller. */
 
 import type { RaftTiming } from "../../raft/timeouts/timing.ts";
+import { typeProblem } from "../../state/configs/broker-config.ts";
 import { topicDefaultsProblem } from "../../state/configs/topic-defaults.ts";
+import { trimJava } from "../../state/java/java-text.ts";
+import { connectionOverrides } from "../properties/connection-overrides.ts";
 import { quorumTiming } from "../properties/quorum-timing.ts";
 import { refuseUnsupported } from "../properties/refused-properties.ts";
 import { type ListenerSecurity, listenerSecurity } from "../properties/sasl-config.ts";
@@ -93,6 +96,8 @@ export interface ConnectionConfig {
   readonly maxTotal: number;
   /** max.connections.per.ip */
   readonly maxPerAddress: number;
+  /** max.connections.per.ip.overrides, by the canonical text of the address. */
+  readonly maxByAddress: ReadonlyMap<string, number>;
   /** max.connection.creation.rate */
   readonly acceptsPerSecond: number;
   /** connections.max.idle.ms; Infinity when switched off. */
@@ -124,7 +129,7 @@ export const STANDARD_AUTHORIZER = "org.apache.kafka.metadata.authorizer.Standar
 
 /** Parses and validates properties. Throws a RangeError with the invalid property and the allowed values. */
 export function controllerConfig(given: Readonly<Record<string, string>> = {}): ControllerConfig {
-  const properties = new Map(Object.entries(given).map(([name, value]) => [name, value.trim()]));
+  const properties = new Map(Object.entries(given).map(([name, value]) => [name, trimJava(value)]));
   refuseUnsupported(properties);
   const integer = (name: IntegerName): number => integerProperty(properties, name);
   const flag = (name: BooleanName): boolean => booleanProperty(properties, name);
@@ -132,13 +137,11 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
   if (!/^[\w-]*$/.test(header)) {
     throw new RangeError(`Invalid ${ADDRESS_HEADER}=${header}: expected the name of a header`);
   }
-  const problem = topicDefaultsProblem(properties);
+  const problem = topicDefaultsProblem(properties) ?? typeProblem(properties);
   if (problem !== null) throw new RangeError(problem);
   const secret = properties.get("delegation.token.secret.key") ?? "";
   return {
-    authorizerEnabled: authorizerEnabled(properties.get("authorizer.class.name") ?? ""),
-    superUsers: principals(properties.get("super.users") ?? ""),
-    allowEveryoneIfNoAclFound: flag("allow.everyone.if.no.acl.found"),
+    ...authorizerConfig(properties),
     voterPrincipals: voterPrincipals(properties),
     listenerSecurity: listenerSecurity(properties),
     autoJoinEnable:
@@ -191,6 +194,7 @@ function connectionConfig(properties: ReadonlyMap<string, string>): ConnectionCo
   return {
     maxTotal: integerProperty(properties, "max.connections"),
     maxPerAddress: integerProperty(properties, "max.connections.per.ip"),
+    maxByAddress: connectionOverrides(properties),
     acceptsPerSecond: integerProperty(ofListeners, "max.connection.creation.rate"),
     maxIdleMs: maxIdleMs > 0 ? maxIdleMs : NEVER,
   };
@@ -216,13 +220,22 @@ function authorizerEnabled(className: string): boolean {
   throw new RangeError(`Invalid authorizer.class.name=${className}: ${expected}`);
 }
 
-/** Parses super.users. Principals are separated by semicolons, because distinguished names contain commas. */
-function principals(text: string): ReadonlySet<string> {
-  const names = text
+/** Kafka's authorizer parses its properties itself, with other rules than those for the types of properties. */
+function authorizerConfig(properties: ReadonlyMap<string, string>) {
+  const isEnabled = authorizerEnabled(properties.get("authorizer.class.name") ?? "");
+  // Semicolons separate the principals, because distinguished names contain commas.
+  const names = (properties.get("super.users") ?? "")
     .split(";")
-    .map((name) => name.trim())
+    .map(trimJava)
     .filter((name) => name !== "");
-  const wrong = names.find((name) => !/^[^:]+:./.test(name));
-  if (wrong === undefined) return new Set(names);
-  throw new RangeError(`Invalid principal ${wrong} in super.users: expected <type>:<name>`);
+  const wrong = names.find((name) => !name.includes(":"));
+  if (isEnabled && wrong !== undefined) {
+    throw new RangeError(`Invalid principal ${wrong} in super.users: expected <type>:<name>`);
+  }
+  return {
+    authorizerEnabled: isEnabled,
+    superUsers: new Set(names),
+    allowEveryoneIfNoAclFound:
+      properties.get("allow.everyone.if.no.acl.found")?.toLowerCase() === "true",
+  };
 }

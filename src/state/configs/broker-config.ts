@@ -146,6 +146,21 @@ export function appliedDynamicConfigs(
   return new Map(taken);
 }
 
+/**
+ * Checks the types of the properties that are read only when a request needs them, where an invalid value would count as the
+ * default. Returns an error message, or null.
+ */
+export function typeProblem(properties: ReadonlyMap<string, string>): string | null {
+  for (const [name, text] of properties) {
+    const type = TYPES.get(name);
+    const isReadLater = /^(group|remote)\./.test(name) && CONTROLLER_DEFAULTS.has(name);
+    if (isReadLater && type !== undefined && !isOfType(type, text)) {
+      return `Invalid ${name}=${text}: expected a value of type ${type}`;
+    }
+  }
+  return null;
+}
+
 function isOfType(type: BrokerConfigType, text: string): boolean {
   const trimmed = trimJava(text);
   switch (type) {

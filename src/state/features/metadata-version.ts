@@ -68,7 +68,9 @@ export function isLevel(level: number): boolean {
 
 /** The level of a release ("4.0": its newest level), a name ("4.0-IV3") or a number ("25"); null when it is unknown. */
 export function levelOf(release: string): number | null {
-  const last = LEVELS.findLastIndex(([name]) => name === release || name.startsWith(`${release}-`));
+  // Kafka ignores the patch version of "4.0.1".
+  const minor = release.split(".").slice(0, 2).join(".");
+  const last = LEVELS.findLastIndex(([name]) => name === minor || name.startsWith(`${minor}-`));
   if (last >= 0) return last + FIRST_LEVEL;
   const level = /^\d+$/.test(release) ? Number(release) : 0;
   return isLevel(level) ? level : null;

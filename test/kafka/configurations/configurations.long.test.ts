@@ -6,10 +6,14 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { SessionProcess } from "../../../harness/kafka/session-process.ts";
 import { ROOT } from "../../support/command.ts";
 import { LISTENER_ROWS } from "./listener-rows.ts";
+import { OPTION_ROWS } from "./option-rows.ts";
+import { PROPERTY_ROWS } from "./property-rows.ts";
 import { runRow } from "./run-row.ts";
+import { SASL_ROWS } from "./sasl-rows.ts";
 import { TLS_ROWS } from "./tls-rows.ts";
+import { sweepValues, VALUE_DIFFERENCES } from "./value-sweep.ts";
 
-const ROWS = [...LISTENER_ROWS, ...TLS_ROWS];
+const ROWS = [...LISTENER_ROWS, ...TLS_ROWS, ...SASL_ROWS, ...PROPERTY_ROWS, ...OPTION_ROWS];
 const DOCUMENTED = readFileSync(join(ROOT, "docs/reference/kafka-differences.md"), "utf8")
   .split("\n")
   .map((line) => line.split("|")[1]?.trim());
@@ -41,3 +45,14 @@ for (const row of ROWS) {
     }
   });
 }
+
+test("each property accepts the same unusual values as in Apache, apart from the documented ones", async () => {
+  const found = await sweepValues(java);
+  expect(found.filter((one) => !VALUE_DIFFERENCES.some(([pattern]) => pattern.test(one)))).toEqual(
+    [],
+  );
+  for (const [pattern, subject] of VALUE_DIFFERENCES) {
+    expect(found).toContainEqual(expect.stringMatching(pattern));
+    expect(DOCUMENTED).toContain(subject);
+  }
+});

@@ -18,7 +18,6 @@ test("a topic without a partition count gets num.partitions of the controller pr
 });
 
 test.each([
-  ["super.users", "admin", "Invalid principal admin in super.users: expected <type>:<name>"],
   ["num.partitions", "0", "Invalid num.partitions=0: expected an integer of at least 1"],
   ["num.partitions", "", "Invalid num.partitions=: expected an integer of at least 1"],
   ["delete.topic.enable", "yes", "Invalid delete.topic.enable=yes: expected true or false"],

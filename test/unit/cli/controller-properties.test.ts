@@ -57,15 +57,29 @@ test.each([
     variable("dir", folder, "partitions"),
   ],
 ])("a variable without a value is refused (%#)", (parameter, value) => {
-  expect(() => fileWith(`${parameter}\nssl.key.password=${value}`)).toThrow(
-    `Invalid ssl.key.password: the config provider has no value for ${value}.`,
+  expect(() => fileWith(`${parameter}\ndelegation.token.secret.key=${value}`)).toThrow(
+    `Invalid delegation.token.secret.key: the config provider has no value for ${value}.`,
   );
 });
 
-test("another config provider is refused", () => {
-  expect(() => fileWith("config.providers.env.class=com.example.Vault")).toThrow(
-    "Unsupported property config.providers.env.class=com.example.Vault",
+test("another config provider is refused only where a property with an effect uses it", () => {
+  const vault = "config.providers.env.class=com.example.Vault";
+  expect(() => fileWith(`${vault}\nnum.partitions=${variable("env", "A")}`)).toThrow(
+    `Unsupported property ${vault}`,
   );
+  expect(fileWith(`${vault}\nbroker.rack=${variable("env", "A")}`).warnings).toEqual([
+    "These properties have no effect on this controller: broker.rack.",
+  ]);
+});
+
+test("a variable needs no value if the controller listener replaces its property", () => {
+  const { warnings } = fileWith(`
+    listener.security.protocol.map=CONTROLLER:SSL
+    ssl.keystore.password=${variable("env", "NO_SUCH_VARIABLE")}
+    listener.name.controller.ssl.keystore.password=secret`);
+  expect(warnings).toEqual([
+    "These properties have no effect on this controller: ssl.keystore.password.",
+  ]);
 });
 
 test("the properties without effect become one warning", () => {

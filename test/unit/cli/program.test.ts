@@ -49,6 +49,17 @@ test("no command has an option that an option of the program would hide", () => 
   expect(COMMANDS.filter(({ options }) => options.some(isHidden)).map(fullNameOf)).toEqual([]);
 });
 
+test.each([
+  ["format -c=file -t=id", "id"],
+  ["format -c file -t==id", "=id"],
+  ["format -c file -t -c=id", "-c=id"],
+  ["format --conf file --cluster=id --re 4.0", "id"],
+  ["token first -t=id", "id"],
+])("quorate %s has the cluster id %s", async (line, clusterId) => {
+  const { options } = await parse(`quorate ${line}`);
+  expect(options.clusterId).toBe(clusterId);
+});
+
 test("--json selects JSON logs", async () => {
   const { options } = await parse("quorate --json controller controller.properties");
   expect(options.log).toBe("json");

@@ -53,3 +53,16 @@ test("a rule of the host is a blocker too", () => {
     expect.stringContaining("quorate.http.listener needs access tokens"),
   ]);
 });
+
+test("a variable without a value is a blocker only in a property of the controller", () => {
+  const variable = `\${env:NO_SUCH_VARIABLE}`;
+  const blockers = blockersOf({
+    "config.providers": "env",
+    "config.providers.env.class": "org.apache.kafka.common.config.provider.EnvVarConfigProvider",
+    "broker.rack": variable,
+    "super.users": variable,
+  });
+  expect(blockers).toEqual([
+    `Invalid super.users: the config provider has no value for ${variable}.`,
+  ]);
+});

@@ -164,7 +164,7 @@ final class Quorum {
         String listener = config.controllerListeners().head().listener();
         Map<String, ?> login = loginOf(config);
         if (login != null) {
-            // Quorate reads no JAAS file.
+            // The JAAS file is a system property of this JVM, which the controller does not inherit.
             result.setProperty("listener.name." + listener.toLowerCase(Locale.ROOT) + ".plain.sasl.jaas.config",
                 login.entrySet().stream().map(option -> option.getKey() + "=\"" + option.getValue() + "\"")
                     .collect(Collectors.joining(" ", PlainLoginModule.class.getName() + " required ", ";")));

@@ -14,7 +14,7 @@ export const ACCESS_PROPERTIES = {
   },
   "allow.everyone.if.no.acl.found": {
     byDefault: false,
-    doc: "Whether a resource without any ACL is accessible to all principals.",
+    doc: "Whether a resource without any ACL is accessible to all principals. As in Kafka, every value other than `true` means `false`.",
   },
   "quorate.http.authentication.required": {
     byDefault: true,
@@ -87,8 +87,12 @@ export const LIMIT_PROPERTIES = {
   },
   "max.connections.per.ip": {
     byDefault: 2_147_483_647,
-    min: 1,
-    doc: "Kafka connections of one address to one controller, over TCP and WebSocket together.",
+    min: 0,
+    doc: "Kafka connections of one address to one controller, over TCP and WebSocket together. With 0, only the addresses in `max.connections.per.ip.overrides` can connect.",
+  },
+  "max.connections.per.ip.overrides": {
+    byDefault: null,
+    doc: "`<IP address>:<connections>`, separated by commas: other limits than `max.connections.per.ip` for single addresses. An entry with a host name other than `localhost` is refused if it raises the limit, and ignored otherwise.",
   },
   "quorate.delegation.max.tokens": {
     byDefault: 10_000,

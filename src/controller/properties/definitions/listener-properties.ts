@@ -146,7 +146,7 @@ export const SASL_LISTENER_PROPERTIES = {
   },
   "connections.max.reauth.ms": {
     byDefault: 0,
-    doc: "The time after which a client must authenticate again (KIP-368), or loses its connection with its next request; `0` for never. It can have the prefixes of a listener and a mechanism.",
+    doc: "The time after which a client must authenticate again (KIP-368), or loses its connection with its next request; `0` or less for never. It can have the prefixes of a listener and a mechanism.",
   },
   "connection.failed.authentication.delay.ms": {
     byDefault: 100,
@@ -162,6 +162,6 @@ export const SASL_LOGIN_PROPERTIES = {
   },
   "sasl.jaas.config": {
     byDefault: null,
-    doc: '`username` and `password` of this controller; for PLAIN also `user_<name>="<password>"` for each user. It needs the prefix `listener.name.<listener>.<mechanism>.`, in lower case. There is no JAAS file.',
+    doc: '`username` and `password` of this controller; for PLAIN also `user_<name>="<password>"` for each user. It needs the prefix `listener.name.<listener>.<mechanism>.`, in lower case. Without it, [the JAAS file](../operating/sasl.md#jaas-files) applies.',
   },
 } as const satisfies Definitions;

@@ -5,7 +5,7 @@ import type { Definitions } from "./definition.ts";
 export const CLUSTER_PROPERTIES = {
   "broker.session.timeout.ms": {
     byDefault: 9000,
-    min: 1000,
+    min: 100,
     doc: "Time without a heartbeat after which a broker is fenced.",
   },
   "num.partitions": {
@@ -15,8 +15,8 @@ export const CLUSTER_PROPERTIES = {
   },
   "default.replication.factor": {
     byDefault: 1,
-    min: 1,
-    doc: "The replication factor that -1 stands for in CreateTopics.",
+    min: Number.NEGATIVE_INFINITY,
+    doc: "The replication factor that -1 stands for in CreateTopics. With 0 or less, such requests fail.",
   },
   "delete.topic.enable": {
     byDefault: true,

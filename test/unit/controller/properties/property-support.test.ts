@@ -169,3 +169,21 @@ test("integers have the range of their type in Kafka", () => {
   expect(() => configOf("num.partitions=2147483648")).toThrow("of at most 2147483647");
   expect(() => configOf("num.partitions=1e3")).toThrow("expected an integer of at least 1");
 });
+
+test.each([
+  ["ssl.provider=BCJSSE", "listener.security.protocol.map=C:SSL"],
+  ["ssl.engine.factory.class=x.Y", "quorate.http.listener=https://:1"],
+  ["sasl.client.callback.handler.class=x.Y", "listener.security.protocol.map=C:SASL_PLAINTEXT"],
+  [
+    "super.users=admin",
+    "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer",
+  ],
+  ["max.connections.per.ip.overrides=broker-1:100", "max.connections.per.ip=10"],
+])("%s is refused only with %s", (line, condition) => {
+  expect(() => configOf(NODE + line)).not.toThrow();
+  expect(() => configOf(`${NODE}${line}\n${condition}`)).toThrow(`${line.split("=")[0]}: `);
+});
+
+test("a secret keeps a no-break space at its end, as in Java", () => {
+  expect(configOf("delegation.token.secret.key=a\u00a0 ").delegationTokenSecretKey).toBe("a\u00a0");
+});

@@ -39,7 +39,6 @@ test.each([
     { "sasl.enabled.mechanisms": "PLAIN,OAUTHBEARER" },
     "the mechanism OAUTHBEARER is not supported",
   ],
-  [{ "sasl.enabled.mechanisms": "PLAIN", "sasl.jaas.config": `${PLAIN};` }, `Missing ${JAAS}`],
   [
     { "sasl.enabled.mechanisms": "PLAIN", [JAAS]: "own.Module required;" },
     "expected the login module",

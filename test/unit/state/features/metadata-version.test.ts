@@ -118,5 +118,6 @@ it("metadata.version levels are found by name, by number, and by release", () =>
     "4.4",
   ];
   expect(releases.map(levelOf)).toEqual([7, 8, 11, 14, 19, 20, 21, 25, 27, 29, 30, 33]);
+  expect(["3.9.2", "4.0.1-rc1"].map(levelOf)).toEqual([21, 25]);
   expect([levelOf("4"), levelOf("34"), levelOf("4.0-")]).toEqual([null, null, null]);
 });
