@@ -84,6 +84,8 @@ function runPs(options: readonly string[]): string {
   try {
     return execFileSync("/bin/ps", options, {
       encoding: "utf8",
+      // The start time identifies a process, so every caller must get the same text for it.
+      env: { TZ: "UTC", LC_ALL: "en_US.UTF-8" },
       stdio: ["ignore", "pipe", "ignore"],
     });
   } catch {

@@ -5,7 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { hasEveryCommit, writeAheadLogDamage } from "../../../host/storage/databases/write-ahead-log.ts";
+import {
+  hasEveryCommit,
+  writeAheadLogDamage,
+} from "../../../host/storage/databases/write-ahead-log.ts";
 
 const HEADER = 32;
 const FRAME = 24 + 4096;
