@@ -17,7 +17,11 @@ async function twoVoters(issuer?: Authority): Promise<Controllers> {
     ids: [1, 2],
     isStatic: true,
     properties: ({ id }) => ({
-      ...authority.properties(((id === 2 && issuer) || authority).issue(`controller-${id}`)),
+      ...authority.properties(
+        ((id === 2 && issuer) || authority).issue(`controller-${id}`, {
+          hosts: ["127.0.0.1", "127.0.0.2"],
+        }),
+      ),
       "listener.security.protocol.map": "CONTROLLER:SSL",
     }),
   });
@@ -54,7 +58,17 @@ test("a controller at another address than the quorum knows is reported by itsel
       reason: `Voter 2 advertises ${moved}, but has the address ${second.address} in controller.quorum.voters. Brokers and other controllers use both. If they cannot reach one, correct that property or advertised.listeners.`,
     },
   ]);
-  await expectOneLine(quorum, "unreachable", `connect ECONNREFUSED ${second.address}`);
+  const [first] = quorum.controllers;
+  await first.start();
+  expect(await first.waitFor("peer-failed")).toMatchObject({
+    peerId: 2,
+    address: second.address,
+    cause: "unreachable",
+    detail: `connect ECONNREFUSED ${second.address}`,
+  });
+  // Only the moved voter can collect both votes. As the leader, it announces its advertised address.
+  const url = `${first.baseUrl}/kafka/v3/clusters/${quorum.clusterId}/topics`;
+  await expect.poll(async () => (await fetch(url)).status, { timeout: 60_000 }).toBe(200);
 });
 
 test("a certificate of another authority is reported", async () => {
