@@ -1,6 +1,8 @@
 // Bundles the Worker into one ES module, for the hosts that run it without Wrangler. In a clone, this is the module `#worker`.
 
+import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 import { build } from "esbuild";
 import { consolePlugin } from "./console.ts";
 
@@ -10,8 +12,20 @@ let source: Promise<string> | undefined;
 
 /** Returns the Worker with its console. A process bundles it once, in memory, so concurrent starts share no file. */
 export function builtWorker(): Promise<string> {
-  source ??= bundleWorker(WORKER_ENTRY);
+  source ??= bundleInChildProcess();
   return source;
+}
+
+/**
+ * The process of esbuild inherits the standard error, which makes writes to that pipe blocking. A stalled reader of the log would
+ * then stop a controller.
+ */
+async function bundleInChildProcess(): Promise<string> {
+  const script = `const { bundleWorker } = await import(${JSON.stringify(import.meta.url)});
+    process.stdout.write(await bundleWorker(${JSON.stringify(WORKER_ENTRY)}));`;
+  const args = ["--input-type=module", "--eval", script];
+  const options = { maxBuffer: Number.POSITIVE_INFINITY };
+  return (await promisify(execFile)(process.execPath, args, options)).stdout;
 }
 
 /** Returns the Worker with the entry point at `entryPath`. Names are not minified, because stack traces contain them. */
