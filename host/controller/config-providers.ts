@@ -14,38 +14,25 @@ const PACKAGE = "org.apache.kafka.common.config.provider";
 const VARIABLE = /\$\{([^}]*?):(?:([^}]*?):)?([^}]*?)\}/g;
 
 /**
- * Replaces the variables of the declared providers, and removes the declarations. A property keeps its text if one of its variables
- * has no value, because it may be meant for the brokers that share the file.
+ * Replaces the variables of the declared providers, and removes the declarations. Throws if a required property has a variable
+ * without a value, whose text Kafka would use even as a password. Other such properties keep their text, because they may be meant
+ * for the brokers that share the file.
  */
-export function resolveConfigProviders(properties: Properties): Map<string, string> {
+export function resolveConfigProviders(
+  properties: Properties,
+  isRequired: (property: string) => boolean = () => false,
+): Map<string, string> {
   const resolved = new Map<string, string>();
-  for (const [property, text] of withoutDeclarations(properties)) {
+  for (const [property, text] of properties) {
+    if (property === PROVIDERS || property.startsWith(`${PROVIDERS}.`)) continue;
     try {
       resolved.set(property, resolveValue(properties, property, text));
-    } catch {
+    } catch (error) {
+      if (isRequired(property)) throw error;
       resolved.set(property, text);
     }
   }
   return resolved;
-}
-
-/**
- * Throws the reason if a property that is in use has a variable without a value. Kafka would use the text of the variable, even as
- * a password.
- */
-export function requireVariables(
-  properties: Properties,
-  isUsed: (property: string) => boolean,
-): void {
-  for (const [property, text] of withoutDeclarations(properties)) {
-    if (isUsed(property)) resolveValue(properties, property, text);
-  }
-}
-
-function withoutDeclarations(properties: Properties): [string, string][] {
-  return [...properties].filter(
-    ([name]) => name !== PROVIDERS && !name.startsWith(`${PROVIDERS}.`),
-  );
 }
 
 function resolveValue(properties: Properties, property: string, text: string): string {

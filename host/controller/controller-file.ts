@@ -41,7 +41,7 @@ import {
   DELEGATION_SECRET_PROPERTY,
   secretFromEnvironment,
 } from "../storage/secrets/secret-sources.ts";
-import { requireVariables, resolveConfigProviders } from "./config-providers.ts";
+import { resolveConfigProviders } from "./config-providers.ts";
 import { withJaasFile } from "./jaas-file.ts";
 
 export interface ControllerFile {
@@ -120,10 +120,9 @@ export function controllerFileOf(written: Properties): ControllerFile {
 
 /** Adds the values of the config providers and of the JAAS file. Throws if the controller needs one that is missing. */
 function withExternalValues(written: Properties): Map<string, string> {
-  const resolved = resolveConfigProviders(written);
-  const node = nodeConfig(resolved);
-  requireVariables(written, (name) => hasEffect(resolved, name, node));
-  return withJaasFile(resolved);
+  // The listeners determine which properties have an effect, and can have variables themselves.
+  const node = nodeConfig(resolveConfigProviders(written));
+  return withJaasFile(resolveConfigProviders(written, (name) => hasEffect(written, name, node)));
 }
 
 /** The format document in the metadata directory. Throws unless a Quorate controller with these properties may start from it. */

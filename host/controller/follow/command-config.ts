@@ -8,7 +8,7 @@ import { parseProperties } from "../../../src/state/java/java-properties.ts";
 import type { Security } from "../../network/dialer/dialer.ts";
 import { ListenerTls } from "../../network/tls/listener-tls.ts";
 import type { WriteLine } from "../../output/write-event.ts";
-import { requireVariables, resolveConfigProviders } from "../config-providers.ts";
+import { resolveConfigProviders } from "../config-providers.ts";
 import { readText } from "../controller-file.ts";
 import { readJaasEntry } from "../jaas-file.ts";
 
@@ -20,8 +20,7 @@ export async function readSecurity(
   writeLine: WriteLine,
 ): Promise<Security> {
   const written = parseProperties(path === undefined ? "" : readText(path));
-  const given = resolveConfigProviders(written);
-  const text = given.get("security.protocol")?.trim() ?? "PLAINTEXT";
+  const text = resolveConfigProviders(written).get("security.protocol")?.trim() ?? "PLAINTEXT";
   const protocol = SECURITY_PROTOCOLS.find((name) => name === text.toUpperCase());
   if (protocol === undefined) {
     throw new Error(
@@ -30,7 +29,8 @@ export async function readSecurity(
   }
   // SASL_SSL uses the properties `sasl.*` and `ssl.*`.
   const groups = protocol.toLowerCase().split("_");
-  requireVariables(written, (name) => groups.some((group) => name.startsWith(`${group}.`)));
+  const isUsed = (name: string) => groups.some((group) => name.startsWith(`${group}.`));
+  const given = resolveConfigProviders(written, isUsed);
   const login = protocol.startsWith("SASL_") ? loginOf(given) : null;
   if (protocol !== "SSL" && protocol !== "SASL_SSL") return { login, tls: null };
   // A client has no listeners, and no rules for other clients.

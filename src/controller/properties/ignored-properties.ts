@@ -71,7 +71,8 @@ export function ignoredProperties(
 
 /** Whether the controller reads the property `name`. */
 export function hasEffect(properties: Properties, name: string, node: NodeConfig | null): boolean {
-  const { listener, mechanism, key } = splitProperty(name);
+  const names = node?.listeners.map((one) => one.name);
+  const { listener, mechanism, key } = splitProperty(name, names);
   if (OF_CONTROLLER.has(name)) return true;
   // The classes that are not refused are those whose behaviour Quorate has.
   if (CLASS_PROPERTIES.has(name))

@@ -30,8 +30,8 @@ const NAMES = "controller.listener.names";
 const PROTOCOL_MAP = "listener.security.protocol.map";
 const LISTENER = /^(.*):\/\/\[?([\w%.:-]*)\]?:(-?\d+)$/;
 /** Kafka finds a prefix only in lower case. */
-const PREFIXED =
-  /^listener\.name\.([^.A-Z]+)\.(?:([^.A-Z]+)\.(?=sasl\.|connections\.max\.reauth))?(.+)$/;
+const LISTENER_PREFIX = /^listener\.name\.([^.A-Z]+)\./;
+const MECHANISM_PREFIX = /^([^.A-Z]+)\.((?:sasl\.|connections\.max\.reauth).*)$/;
 const ANY_ADDRESS = "0.0.0.0";
 export const MAX_PORT = 65_535;
 
@@ -71,18 +71,24 @@ export function listenerPrefix(listener: string): string {
   return `listener.name.${listener.toLowerCase()}.`;
 }
 
-/** Separates the prefixes from the name of a property. Listener and mechanism are in upper case, or null without their prefix. */
-export function splitProperty(name: string): {
+/**
+ * Separates the prefixes from the name of a property. Listener and mechanism are in upper case, or null without their prefix.
+ * A listener whose name has a dot is recognized only if it is among `listeners`.
+ */
+export function splitProperty(
+  name: string,
+  listeners: readonly string[] = [],
+): {
   readonly listener: string | null;
   readonly mechanism: string | null;
   readonly key: string;
 } {
-  const [, listener, mechanism, key = name] = PREFIXED.exec(name) ?? [];
-  return {
-    listener: listener?.toUpperCase() ?? null,
-    mechanism: mechanism?.toUpperCase() ?? null,
-    key,
-  };
+  const known = listeners.filter((one) => name.startsWith(listenerPrefix(one)));
+  const listener = known.sort((a, b) => b.length - a.length)[0] ?? LISTENER_PREFIX.exec(name)?.[1];
+  if (listener === undefined) return { listener: null, mechanism: null, key: name };
+  const rest = name.slice(listenerPrefix(listener).length);
+  const [, mechanism, key = rest] = MECHANISM_PREFIX.exec(rest) ?? [];
+  return { listener: listener.toUpperCase(), mechanism: mechanism?.toUpperCase() ?? null, key };
 }
 
 /** In upper case. Empty on hosts whose listeners do not come from properties. */

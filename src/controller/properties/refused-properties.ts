@@ -41,8 +41,9 @@ export function refuseUnsupported(properties: Properties): void {
 /** The error message for each property that is refused. An empty value counts as unset. */
 export function unsupportedProperties(properties: Properties): Map<string, string> {
   const messages = new Map<string, string>();
+  const listeners = controllerListenerNames(properties);
   for (const [name, text] of properties) {
-    const { key } = splitProperty(name.replace(HTTPS_PREFIX, ""));
+    const { key } = splitProperty(name.replace(HTTPS_PREFIX, ""), listeners);
     const value = trimJava(text);
     const reason = value === "" ? null : refusalOf(key, value);
     if (reason === null || isOnlyForBrokers(properties, name)) continue;
@@ -68,7 +69,7 @@ export function usesClass(
 function isOnlyForBrokers(properties: Properties, name: string): boolean {
   const names = controllerListenerNames(properties);
   if (names.length === 0) return false;
-  const { listener } = splitProperty(name);
+  const { listener } = splitProperty(name, names);
   if (listener !== null) return !names.includes(listener);
   const hasHttps = /^\s*https:/i.test(properties.get(HTTP_LISTENER_PROPERTY) ?? "");
   return !usesClass(name, controllerListeners(properties).listeners, hasHttps);

@@ -87,3 +87,16 @@ test("the properties without effect become one warning", () => {
     "These properties have no effect on this controller: num.io.threads, ssl.client.auth.",
   ]);
 });
+
+test.each([
+  ["sasl.jaas.config", variable("env", "NO_SUCH_VARIABLE"), "the config provider has no value"],
+  ["sasl.server.callback.handler.class", "x.Y", "Quorate cannot run"],
+])("%s is also checked for a listener whose name has a dot", (key, value, message) => {
+  const lines = `
+    controller.listener.names=C.X
+    listeners=C.X://localhost:9093
+    listener.security.protocol.map=C.X:SASL_PLAINTEXT
+    sasl.enabled.mechanisms=PLAIN
+    listener.name.c.x.plain.${key}=${value}`;
+  expect(() => fileWith(lines)).toThrow(`${key}: ${message}`);
+});
