@@ -89,6 +89,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Controller {{ $labels.controller_id }} runs on an older copy of its storage or is a clone, and does not vote until it is repaired. See docs/operating/faults.md#storage-copied."
+      - alert: RepairBlocked
+        expr: quorate_controller_fault{fault="repair-blocked"} == 1 or increase(quorate_controller_faults_total{fault="repair-blocked"}[15m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "Controller {{ $labels.controller_id }} cannot repair its storage without an operator. See docs/operating/faults.md#repair-blocked."
       - alert: CommittedRecordsLost
         expr: quorate_controller_fault{fault="committed-records-lost"} == 1 or increase(quorate_controller_faults_total{fault="committed-records-lost"}[15m]) > 0
         labels: { severity: critical }

@@ -3,7 +3,7 @@
  * which every message takes the same virtual time. Time passes only when a test advances it.
  */
 
-import { NodeSql } from "../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../host/storage/databases/node-sql.ts";
 import { type Damage, DamageError } from "../../src/base/damage-error.ts";
 import { Prng } from "../../src/base/prng.ts";
 import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { NodeSql } from "../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../host/storage/databases/node-sql.ts";
 import type { Row, SqlValue } from "../../src/base/sql.ts";
 
 export class CountingSql extends NodeSql {

@@ -2,7 +2,7 @@
 
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { NodeSql } from "../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../host/storage/databases/node-sql.ts";
 import { type Batch, readBatches } from "../../src/protocol/record-batch.ts";
 import { SqlLog } from "../../src/raft/storage/sql-log.ts";
 import type { MixedVoter } from "./mixed-quorum.ts";

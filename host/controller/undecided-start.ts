@@ -43,6 +43,7 @@ interface UndecidedOptions {
   readonly writeLine: WriteLine;
 }
 
+const LOSS_EVENTS = ["storage-lost", "repair-blocked"];
 const PAUSE_MS = 250;
 /** Longer than the timeout of the dialer, whose failure has the better reason. */
 const TIMEOUT_MS = 15_000;
@@ -97,10 +98,10 @@ export async function startUndecided(
   start: (writeLine: WriteLine) => Promise<RunningController>,
   record: (isNew: boolean) => Promise<void>,
 ): Promise<RunningController> {
-  // A new controller has lost nothing, so this fault is logged only after the answer.
+  // A new controller has lost nothing, so these faults are logged only after the answer.
   let held: string[] | null = [];
   const recovering = await start((line) => {
-    if (held !== null && parseEvent(line)?.event === "storage-lost") held.push(line);
+    if (held !== null && LOSS_EVENTS.includes(parseEvent(line)?.event ?? "")) held.push(line);
     else writeLine(line);
   });
   const address = await Promise.race([

@@ -19,9 +19,9 @@ import { DEFAULT_CONTROLLER_IDS, writeControllerIds } from "../storage/data/cont
 import { writeCreatedPort } from "../storage/data/created-port.ts";
 import { CLUSTER_ENTRIES, lockDataFolder, requireStopped } from "../storage/data/data-lock.ts";
 import { META_PROPERTIES } from "../storage/data/meta-properties.ts";
-import { NodeSql } from "../storage/data/node-sql.ts";
 import { completeReplacement, decideReplacement } from "../storage/data/replacement.ts";
 import { recordedProtection, recordProtection } from "../storage/data/start-properties.ts";
+import { NodeSql } from "../storage/databases/node-sql.ts";
 import { createPrivateFolder } from "../storage/secrets/private-files.ts";
 import { newSecret } from "../storage/secrets/secret-sources.ts";
 import { databaseOf, singleFolder } from "../workerd/controller-databases.ts";

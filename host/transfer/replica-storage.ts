@@ -9,7 +9,7 @@ import type { ElectionState } from "../../src/raft/storage/election-store.ts";
 import type { EpochEnd } from "../../src/raft/storage/raft-log.ts";
 import { Snapshots } from "../../src/raft/storage/snapshots.ts";
 import { METADATA_FOLDER } from "../storage/data/metadata-directory.ts";
-import { NodeSql } from "../storage/data/node-sql.ts";
+import { NodeSql } from "../storage/databases/node-sql.ts";
 import { createPrivateFolder } from "../storage/secrets/private-files.ts";
 import { writeParts } from "./sources/batch-file.ts";
 import type { Checkpoint, MetadataCopy } from "./sources/metadata-copy.ts";

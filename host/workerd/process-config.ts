@@ -20,6 +20,8 @@ export const UNIQUE_KEY = "quorate-controller";
 
 /** The variable that says, by controller id, why a database was replaced with an empty one. It can change at each start. */
 export const LOST_STORAGE = "LOST_STORAGE";
+/** The variable with what was read from the databases that this start has replaced, by controller id. */
+export const SALVAGED = "SALVAGED";
 
 /** The variable for `NodeOptions.isStorageComplete`. */
 export const IS_STORAGE_COMPLETE = "IS_STORAGE_COMPLETE";
@@ -58,7 +60,7 @@ export function workerdConfig(parts: HostParts): string {
   const allBindings = [
     ...storage.bindings,
     '(name = "LOG_LINES_TOGETHER", text = "true")',
-    ...[...Object.keys(secrets), LOST_STORAGE, QUARANTINED_LOGS, IS_STORAGE_COMPLETE].map(
+    ...[...Object.keys(secrets), LOST_STORAGE, SALVAGED, QUARANTINED_LOGS, IS_STORAGE_COMPLETE].map(
       (name) => `(name = "${name}", fromEnvironment = "${name}")`,
     ),
     ...parts.bindings,

@@ -3,8 +3,9 @@
 // database whose controller is about to give up committed records.
 
 import { accessSync, constants, existsSync, rmSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { logJson } from "../../src/base/log-json.ts";
+import type { Salvaged } from "../../src/controller/node-event.ts";
 import { type LogEvent, parseEvent } from "../output/log-event.ts";
 import { databaseDamage } from "../storage/databases/database-damage.ts";
 import {
@@ -15,10 +16,11 @@ import {
   quarantine,
   quarantineCommitted,
 } from "../storage/databases/quarantine.ts";
+import { salvage } from "../storage/databases/salvage.ts";
 import { hasEveryCommit, mergeWriteAheadLog } from "../storage/databases/write-ahead-log.ts";
 import { databaseOf } from "./controller-databases.ts";
 import { type DatabaseFailure, DatabaseFailures } from "./database-failures.ts";
-import { IS_STORAGE_COMPLETE, LOST_STORAGE, QUARANTINED_LOGS } from "./process-config.ts";
+import { IS_STORAGE_COMPLETE, LOST_STORAGE, QUARANTINED_LOGS, SALVAGED } from "./process-config.ts";
 import type { VoterConditions } from "./recoveries.ts";
 
 /** The `lossIfEmpty` of a controller that has been formatted. */
@@ -48,6 +50,8 @@ interface StorageGuardOptions {
 class Run {
   readonly failures = new DatabaseFailures();
   readonly suspectCounts = new Map<number, number>();
+  /** By controller. A later run must not get these votes, because the controller may have voted again. */
+  readonly salvaged = new Map<number, Salvaged>();
   /** The controllers that have reported a repair. */
   readonly repairing = new Set<number>();
   /** The controllers that have run on their database. */
@@ -82,9 +86,11 @@ export class StorageGuard {
     });
     const isComplete =
       wasCaughtUp && controllerIds.every((id) => hasEveryCommit(databaseOf(folder, id)));
+    const { salvaged } = this.#run;
     return {
       [LOST_STORAGE]: JSON.stringify(Object.fromEntries(notices)),
       [QUARANTINED_LOGS]: JSON.stringify(Object.fromEntries(copied)),
+      ...(salvaged.size > 0 && { [SALVAGED]: JSON.stringify(Object.fromEntries(salvaged)) }),
       ...(isComplete && { [IS_STORAGE_COMPLETE]: "true" }),
     };
   }
@@ -159,6 +165,8 @@ export class StorageGuard {
     if (detail !== null) {
       const folder = quarantine(database, controllerId, detail);
       this.#found.delete(controllerId);
+      const salvaged = salvage(join(folder, basename(database)));
+      if (salvaged !== null) this.#run.salvaged.set(controllerId, salvaged);
       const time = new Date().toISOString();
       const event = { event: "database-quarantined", controllerId, detail, folder, time };
       this.#options.print(logJson(event));

@@ -137,6 +137,7 @@ export class QuorumNode implements OpenNode {
       database,
       config: this.#config,
       document: options.document ?? null,
+      salvaged: options.salvaged ?? null,
       faults: this.#faults,
       peerMessages: this.#peerMessages,
       clones: this.#clones,

@@ -17,6 +17,7 @@ import type { Sql } from "../base/sql.ts";
 import type { LimitName } from "../limits/limit-counts.ts";
 import type { IsolateMemory } from "../limits/memory-budget.ts";
 import type { Address } from "../raft/membership/peer-endpoints.ts";
+import type { ElectionState } from "../raft/storage/election-store.ts";
 import type { EpochEnd } from "../raft/storage/raft-log.ts";
 import type { FaultCounts } from "./api/faults.ts";
 import type { FormatDocument } from "./api/format-document.ts";
@@ -178,6 +179,15 @@ export interface NodeOptions {
   lostStorage?: string | undefined;
   /** The host has verified that the database has every vote and record that this voter has acknowledged, so it needs no start wait. */
   isStorageComplete?: boolean | undefined;
+  /** What the host has read from that database. Only valid in the first process after the replacement. */
+  salvaged?: Salvaged | undefined;
+}
+
+/** The verified parts of an unusable database, as of its last transaction. */
+export interface Salvaged {
+  readonly election: ElectionState;
+  /** Null if it is in doubt. */
+  readonly logEnd: EpochEnd | null;
 }
 
 /** Creates a node on its database, which may be empty. */

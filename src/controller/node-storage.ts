@@ -2,6 +2,7 @@
 
 import { type Damage, DamageError, type StoragePart } from "../base/damage-error.ts";
 import { type Voter, VoterSet } from "../raft/membership/voter-set.ts";
+import { endOf } from "../raft/storage/raft-log.ts";
 import { Snapshots } from "../raft/storage/snapshots.ts";
 import type { FaultName } from "./api/faults.ts";
 import type { FormatDocument } from "./api/format-document.ts";
@@ -10,6 +11,7 @@ import type { CloneWatch } from "./health/clone-watch.ts";
 import type { Faults } from "./health/faults.ts";
 import type { PeerMessages } from "./health/peer-messages.ts";
 import { Recovery, type Remains } from "./health/recovery.ts";
+import type { Salvaged } from "./node-event.ts";
 import type { Database, NodeStores } from "./node-stores.ts";
 import type { ControllerConfig } from "./quorum/controller-config.ts";
 
@@ -30,6 +32,8 @@ interface NodeStorageOptions {
   readonly config: ControllerConfig;
   /** `NodeOptions.document` */
   readonly document: FormatDocument | null;
+  /** `NodeOptions.salvaged` */
+  readonly salvaged: Salvaged | null;
   readonly faults: Faults;
   readonly peerMessages: PeerMessages;
   readonly clones: CloneWatch;
@@ -70,7 +74,8 @@ export class NodeStorage {
     else if (recovery.obstacle !== null) {
       const detail = `${damage.part}: ${damage.detail}; ${recovery.obstacle}`;
       this.#options.faults.explain(FAULT_OF_PART[damage.part], detail, nowMs);
-    }
+    } else if (recovery.blockage !== null)
+      this.#options.faults.explain("repair-blocked", recovery.blockage, nowMs);
     if (outcome === null) return;
     if (outcome.kind === "reopen") {
       this.#open(damage, nowMs);
@@ -125,22 +130,29 @@ export class NodeStorage {
       return;
     }
     if (this.#recovering !== null) return;
-    const remains = this.#remains(fault === "storage-lost" || fault === "storage-copied");
+    const remains = this.#remains(fault);
     const recovery = new Recovery(this.#options, remains, nowMs);
     this.#recovering = { recovery, damage };
   }
 
-  #remains(isVoteLost: boolean): Remains {
-    const { database } = this.#options;
-    const document: FormatDocument | null | DamageError = verified(() => database.formats().load());
+  #remains(fault: FaultName): Remains {
+    const { database, faults, salvaged } = this.#options;
+    const document = verified(() => database.formats().load());
+    const election = verified(() => database.elections().load());
     if (document === null || document instanceof DamageError) {
-      return { document: this.#options.document, election: null, isEmpty: true };
+      // Once the controller has used the new database, the salvaged vote is outdated.
+      const isUnused = document === null && election === null;
+      const kept = (isUnused && salvaged) || { election: null, logEnd: null };
+      return { document: this.#options.document, ...kept, isEmpty: true };
     }
-    const election = isVoteLost ? null : verified(() => database.elections().load());
     const voters = verified(() => storedVoters(database));
+    const logEnd = verified(() => endOf(database.stores().log));
     return {
       document,
       election: election instanceof DamageError ? null : election,
+      isOutdated: fault === "storage-lost" || fault === "storage-copied",
+      logEnd: logEnd instanceof DamageError ? null : logEnd,
+      isRepeated: fault === "log-damaged" && (faults.report.faultCounts[fault] ?? 0) > 1,
       voters: voters instanceof DamageError ? [] : voters,
     };
   }

@@ -17,7 +17,7 @@ import { ParkedFetches } from "./progress/parked-fetches.ts";
 import { type Leader, QuorumState } from "./quorum-state.ts";
 import { RaftOutbox } from "./raft-outbox.ts";
 import { ReadBarrierIds } from "./read-barrier-ids.ts";
-import { type RoleCause, RoleHistory } from "./role-history.ts";
+import { type EpochLeader, type RoleCause, RoleHistory } from "./role-history.ts";
 import type { ElectionStore } from "./storage/election-store.ts";
 import type { RaftLog } from "./storage/raft-log.ts";
 import type { SnapshotId } from "./storage/snapshot-store.ts";
@@ -129,6 +129,8 @@ export class Core {
   earlierLeader: { readonly epoch: number; readonly firstMs: number; lastMs: number } | null = null;
   /** Time of the last message of a leader; null if there was none, or if this replica has led since then. */
   leaderContactMs: number | null = null;
+  /** The newest leader that this replica has known since its start, including a stored one. */
+  lastLeader: EpochLeader | undefined;
   /** The records below this offset may have been acknowledged to a leader. */
   acknowledgedEndOffset: number;
   /** The high watermark at which this replica has resigned because it could not commit; null if it has not. */
@@ -274,6 +276,7 @@ export class Core {
     const { quorumState, nowMs, leaderContactMs } = this;
     const role = quorumState.role.kind;
     const { epoch } = quorumState;
+    if (quorumState.leaderId >= 0) this.lastLeader = { id: quorumState.leaderId, epoch };
     // The snapshot of another leader has other bytes, even under the same id.
     if (this.download?.leaderEpoch !== epoch) this.abortDownload();
     const leaderId = role === "resigned" ? -1 : quorumState.leaderId;

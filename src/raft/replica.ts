@@ -34,7 +34,7 @@ import {
   requestConfirmations,
   requestReadBarrier,
 } from "./read-barrier.ts";
-import type { LeaderChange, RoleCause, RoleChange } from "./role-history.ts";
+import type { EpochLeader, LeaderChange, RoleCause, RoleChange } from "./role-history.ts";
 import type { EpochEnd } from "./storage/raft-log.ts";
 import { ownCandidacy, type WithholdReason, withholdReason } from "./vote-rules.ts";
 import {
@@ -168,6 +168,21 @@ export class Replica {
   /** The last change of the leader that this replica has seen; null until a leader is known. */
   get lastLeaderChange(): LeaderChange | null {
     return this.#core.history.lastLeaderChange;
+  }
+
+  /** The time of the last message of a leader; null if there was none. */
+  get leaderContactMs(): number | null {
+    return this.#core.leaderContactMs;
+  }
+
+  /** The newest leader that this replica has known, also if it has resigned. */
+  get lastLeader(): EpochLeader | undefined {
+    return this.#core.lastLeader;
+  }
+
+  /** Whether the record with the voters is known to be committed, in any role. */
+  get areVotersCommitted(): boolean {
+    return this.votersOffset < this.#core.committedEndOffset;
   }
 
   /** The number of leader changes that this replica has seen since its start, by cause. */

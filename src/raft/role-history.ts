@@ -46,6 +46,11 @@ export interface RoleChange {
   readonly sinceContactMs: number | null;
 }
 
+export interface EpochLeader {
+  readonly id: number;
+  readonly epoch: number;
+}
+
 export interface LeaderChange {
   readonly leaderId: number;
   readonly epoch: number;

@@ -82,3 +82,16 @@ export type Fault =
   | { readonly kind: "broker-shutdown"; readonly broker: number; readonly downMs: number };
 
 export type ScheduledFault = Fault & { readonly atMs: number };
+
+/** A voter stays down, or returns with damaged records, a damaged index of its log, an older copy, or no database. */
+export type Mishap = "down" | "records" | "index" | "copy" | "database";
+
+/** Faults of a majority of the voters at the same time. */
+export interface DoubleFault {
+  /** One for each victim. The first one strikes the leader, unless that survives. */
+  readonly mishaps: readonly Mishap[];
+  /** The best of the other voters. With "behind" and "replaced-leader" they are cut off while the victims commit. */
+  readonly survivor: "leader" | "follower" | "behind" | "replaced-leader";
+  /** The time until the victims start again. */
+  readonly downMs: number;
+}

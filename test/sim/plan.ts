@@ -6,7 +6,7 @@
 import { Prng } from "../../src/base/prng.ts";
 import { STANDARD_AUTHORIZER } from "../../src/controller/quorum/controller-config.ts";
 import { drawDamage } from "./damage/damage-plan.ts";
-import type { DamageFault, Fault, ScheduledFault, Target } from "./fault.ts";
+import type { DamageFault, DoubleFault, Fault, ScheduledFault, Target } from "./fault.ts";
 import { pick } from "./pick.ts";
 import { drawSnapshotLimits } from "./snapshot-limits.ts";
 import type { VoterChanges } from "./voters/voter-changes.ts";
@@ -94,6 +94,8 @@ export interface Plan {
   readonly snapshots?: Readonly<Record<string, string>>;
   /** The controllers run the SQL stores on SQLite, which faults can damage. */
   readonly usesSql?: boolean;
+  /** Follows the other faults. */
+  readonly doubleFault?: DoubleFault;
   /** The voters are those of controller.quorum.voters, and each controller is formatted alone. */
   readonly isStatic?: boolean;
   /** Absent when the voters are fixed. Otherwise each controller is formatted alone. */

@@ -2,6 +2,7 @@
  * Runs one plan: a fault phase, a recovery phase in which the quorum must settle, and a final check of the remaining state.
  */
 
+import { runDoubleFault } from "./damage/double-fault-phase.ts";
 import { LONGEST_FAULTY_MS, type Plan } from "./plan.ts";
 import type { Counts } from "./tool/coverage.ts";
 import { everyInvariant } from "./world/every-invariant.ts";
@@ -42,9 +43,11 @@ export function simulate(plan: Plan, builds: Builds, options: RunOptions = {}): 
   let failure: Failure | null = null;
   try {
     runFaulty(world);
-    runRecovery(world);
-    const end = finalWorld(world);
-    for (const invariant of invariants) invariant.onEnd?.(end);
+    if (plan.doubleFault === undefined || runDoubleFault(world, plan.doubleFault)) {
+      runRecovery(world);
+      const end = finalWorld(world);
+      for (const invariant of invariants) invariant.onEnd?.(end);
+    }
   } catch (error) {
     // An output that cannot be decoded throws here; this is a failure too.
     const { invariant, fact } =

@@ -1,6 +1,6 @@
 /** Brings the state table of a stopped controller up to date. */
 
-import type { NodeSql } from "../../host/storage/data/node-sql.ts";
+import type { NodeSql } from "../../host/storage/databases/node-sql.ts";
 import { ApplyingLog } from "../../src/controller/quorum/applying-log.ts";
 import { SqlSnapshotStore } from "../../src/raft/storage/snapshot-store.ts";
 import { Snapshots } from "../../src/raft/storage/snapshots.ts";

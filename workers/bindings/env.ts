@@ -98,6 +98,8 @@ export interface Env {
   IS_STORAGE_COMPLETE?: string | null;
   /** A JSON object that says, by controller id, why a local host has just copied a database. Absent on other hosts. */
   QUARANTINED_LOGS?: string;
+  /** A JSON object with `NodeOptions.salvaged` by controller id. */
+  SALVAGED?: string | null;
   /** The format document of a controller that was formatted alone, as JSON (`NodeOptions.document`). */
   FORMAT_DOCUMENT?: string;
   /** How the listeners of `quorate controller` are open to the network, for `quorate doctor`. */

@@ -145,6 +145,7 @@ export class Runtime implements ConnectionHandler {
       faultCounts: this.#faults.counts,
       damage: this.#faults.takeDamage(),
       isStorageComplete: runtimeOptions.isStorageComplete,
+      salvaged: JSON.parse(env.SALVAGED ?? "{}")[this.#controllerId],
       lostStorage: lostStorageOf(env, this.#controllerId),
       document: env.FORMAT_DOCUMENT === undefined ? undefined : JSON.parse(env.FORMAT_DOCUMENT),
     };

@@ -6,7 +6,7 @@
 // previous one is on disk. So a frame that continues the checksum of a commit frame proves that everything up to that commit
 // was once valid.
 
-import { closeSync, existsSync, openSync, readFileSync, readSync } from "node:fs";
+import { closeSync, existsSync, openSync, readFileSync, readSync, writeSync } from "node:fs";
 import { endianness } from "node:os";
 import { loadNodeSqlite } from "./node-version.ts";
 
@@ -37,10 +37,23 @@ interface Header {
  */
 export function writeAheadLogDamage(databasePath: string): string | null {
   const path = `${databasePath}-wal`;
-  if (!existsSync(path)) return null;
-  const file = openSync(path, "r");
+  return existsSync(path) ? withFile(path, "r", findDamage) : null;
+}
+
+/**
+ * Writes the pages of all committed frames, also of invalid ones, into `imagePath`, a copy of the main file. Returns the pages
+ * whose newest version is damaged; null if it is unknown to which page a damaged frame belongs. Throws the errors of the file system.
+ */
+export function replayDamagedLog(databasePath: string, imagePath: string): Set<number> | null {
+  return withFile(`${databasePath}-wal`, "r", (file) =>
+    withFile(imagePath, "r+", (image) => replay(file, image)),
+  );
+}
+
+function withFile<T>(path: string, flags: string, use: (file: number) => T): T {
+  const file = openSync(path, flags);
   try {
-    return findDamage(file);
+    return use(file);
   } finally {
     closeSync(file);
   }
@@ -83,6 +96,25 @@ export function mergeWriteAheadLog(databasePath: string): void {
   } finally {
     database.close();
   }
+}
+
+function replay(file: number, image: number): Set<number> | null {
+  const header = readHeader(file);
+  if (header === null || header.salt === null) return null;
+  let lastCommit = 0;
+  for (const frame of framesOf(file, header))
+    if (frame.salt === header.salt && frame.isCommit()) lastCommit = frame.number;
+  const damagedPages = new Set<number>();
+  for (const frame of framesOf(file, header)) {
+    if (frame.number > lastCommit) break;
+    const { pageNumber, page } = frame;
+    if (frame.salt !== header.salt || frame.hasWrongPageNumber()) return null;
+    if (frame.isIntact) damagedPages.delete(pageNumber);
+    else damagedPages.add(pageNumber);
+    if (writeSync(image, page, 0, page.length, (pageNumber - 1) * page.length) < page.length)
+      return null;
+  }
+  return damagedPages;
 }
 
 function findDamage(file: number): string | null {
@@ -164,6 +196,25 @@ class Frame {
       bytes.getUint32(0) !== 0 &&
       (isSame(this.stored, this.computed) ||
         isSame(this.stored, this.#checksum(previous.computed)));
+  }
+
+  get pageNumber(): number {
+    return this.#bytes.getUint32(0);
+  }
+
+  get page(): Uint8Array {
+    return new Uint8Array(this.#bytes.buffer, FRAME_HEADER_BYTES);
+  }
+
+  /** Whether the page number is impossible, or the checksum fits the frame with another one. */
+  hasWrongPageNumber(): boolean {
+    if (this.isIntact) return false;
+    // The checksum is linear, and the page number is its first word. A change of that word alone therefore moves the
+    // checksum by a multiple of `step`.
+    const zeros = new DataView(new ArrayBuffer(8 + this.page.length));
+    const step = continued([1, 0], zeros, 0, zeros.byteLength, this.#isLittleEndian);
+    const moved = [this.stored[0] - this.computed[0], this.stored[1] - this.computed[1]] as const;
+    return this.pageNumber === 0 || Math.imul(moved[0], step[1]) === Math.imul(moved[1], step[0]);
   }
 
   /** Whether the frame ends a transaction. Its marker is then the size of the database in pages, and otherwise 0. */

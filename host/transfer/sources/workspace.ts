@@ -3,7 +3,7 @@
 import { copyFileSync, existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { copyOpenDatabase, NodeSql } from "../../storage/data/node-sql.ts";
+import { copyOpenDatabase, NodeSql } from "../../storage/databases/node-sql.ts";
 
 export class Workspace {
   readonly #folder = mkdtempSync(join(tmpdir(), "quorate-transfer-"));

@@ -202,6 +202,7 @@ export interface ControllerFault {
     | "log-damaged"
     | "storage-lost"
     | "storage-copied"
+    | "repair-blocked"
     | "committed-records-lost"
     | "state-diverged"
     | "record-rejected"

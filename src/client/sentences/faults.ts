@@ -28,6 +28,12 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
     remedy:
       "Keep all other controllers running: this one discards the copy and fetches the log. Stop a clone, and format it with another node id.",
   },
+  "repair-blocked": {
+    cause:
+      "The repair cannot end by itself, because a vote of this controller could lose acknowledged changes.",
+    remedy:
+      "Start the missing controllers. If there is still no leader, `quorate recover` shows what may be lost, and continues from the best copy with `--execute`.",
+  },
   "committed-records-lost": {
     cause: "The leader lacks records that were committed, so acknowledged changes are lost.",
     remedy:

@@ -15,6 +15,8 @@ export const FAULT_NAMES = [
   "storage-lost",
   /** The database lacks records that this controller had acknowledged, or is the clone of a running voter's. */
   "storage-copied",
+  /** One of these repairs cannot end without a risk to committed records. */
+  "repair-blocked",
   /** The leader's log lacks records that this controller knew to be committed. */
   "committed-records-lost",
   /** The digest of the state differs from that of the majority, also after a repair. */

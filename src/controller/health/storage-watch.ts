@@ -14,7 +14,7 @@ import { AcknowledgedOffsets, endOffsetOf } from "./acknowledged-offsets.ts";
 import type { CloneWatch } from "./clone-watch.ts";
 import type { Faults } from "./faults.ts";
 import type { PeerMessages } from "./peer-messages.ts";
-import { intactLeader } from "./recovery.ts";
+import { BLOCKED_AFTER_MS, intactLeader, recoverCommand } from "./recovery.ts";
 import { ReportRounds, VOTER_REPORT, type VoterReport } from "./voter-reports.ts";
 
 const START_PAUSE_MS = 250;
@@ -47,6 +47,7 @@ export class StorageWatch {
   /** Damage that could not be repaired, because no intact leader was available. */
   readonly #damage: Damage | null;
   readonly #acknowledged: AcknowledgedOffsets;
+  readonly #openedMs: number;
   #sharedVersion = 0;
   #nextShareMs: number;
   #nextHandoverMs = 0;
@@ -55,6 +56,7 @@ export class StorageWatch {
   constructor(parts: StorageWatchParts, damage: Damage | null, nowMs: number) {
     this.#parts = parts;
     this.#damage = damage;
+    this.#openedMs = nowMs;
     this.#rounds = new ReportRounds(parts.peerMessages);
     const { replica, faults, peerMessages, settings } = parts;
     this.#acknowledged = new AcknowledgedOffsets(replica, settings.controllerId);
@@ -104,6 +106,7 @@ export class StorageWatch {
       const own = { report: this.#report(), document: this.#parts.settings.document };
       this.#rounds.begin(this.#votersToAsk(), own, nowMs + pauseMs);
     }
+    this.#reportBlockage(nowMs);
     if (metadata.log.isRebuilding) return;
     faults.clear("state-damaged", nowMs);
     if (this.#damage !== null || replica.isRefetching) return;
@@ -119,6 +122,17 @@ export class StorageWatch {
   onAddedControllers(ids: readonly number[], wasParked: boolean, nowMs: number): void {
     this.#addedIds = ids;
     if (ids.length === 0 && wasParked) this.#parts.replica.endSoleWait(nowMs);
+  }
+
+  #reportBlockage(nowMs: number): void {
+    const { replica, faults, settings } = this.#parts;
+    const sinceMs = replica.leaderContactMs ?? this.#openedMs + settings.config.startWaitMs;
+    if (replica.isRefetching && nowMs >= sinceMs + BLOCKED_AFTER_MS) {
+      const detail = `${NO_SOURCE} ${recoverCommand(settings.document, [])}`;
+      faults.explain("repair-blocked", detail, nowMs);
+    } else if (this.#damage === null || replica.highWatermark >= 0) {
+      faults.clear("repair-blocked", nowMs);
+    }
   }
 
   #repairIfPossible({ part, detail }: Damage, nowMs: number): void {
@@ -182,18 +196,22 @@ export class StorageWatch {
 
   #report(): VoterReport {
     const { replica, settings } = this.#parts;
-    const { epoch, logEnd, isLeader } = replica;
+    const { epoch, logEnd, isLeader, lastLeader } = replica;
     const isIntact = this.#damage === null && !replica.isRefetching;
     const { controllerId: id, document } = settings;
     // With an empty log, a controller with a new disk takes itself for a voter.
     const remembersVotes = replica.isVoter && logEnd.epoch > 0;
     const voters = replica.voters();
     const isDynamic = replica.kraftVersion > 0;
-    const mayChangeVoters = isDynamic && isLeader && !replica.hasCommittedVoters;
-    const state = { isLeader, isIntact, remembersVotes, mayChangeVoters };
+    const isSettled = isLeader ? replica.hasCommittedVoters : replica.areVotersCommitted;
+    const mayChangeVoters = isDynamic && !isSettled;
+    const state = { isLeader, isIntact, remembersVotes, mayChangeVoters, lastLeader };
     return { id, epoch, logEnd, ...state, document, voters, acknowledged: this.#acknowledged.all };
   }
 }
+
+const NO_SOURCE =
+  "no leader serves the discarded log, and the ACLs and SCRAM credentials in it are missing. Start all voters. If they elect no leader, stop this controller and run";
 
 const FORMER_SOLE_VOTER =
   "the log names no other voter, but the quorum has continued. controller.quorum.bootstrap.servers must name a current voter";

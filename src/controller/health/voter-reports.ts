@@ -3,7 +3,9 @@
 import * as v from "valibot";
 import type { VoterPosition } from "../../raft/eligibility.ts";
 import { positionIn, positionRequest } from "../../raft/kafka-substitutes.ts";
-import type { Voter } from "../../raft/membership/voter-set.ts";
+import type { ReplicaKey, Voter } from "../../raft/membership/voter-set.ts";
+import type { EpochLeader } from "../../raft/role-history.ts";
+import type { EpochEnd } from "../../raft/storage/raft-log.ts";
 import type { FormatDocument } from "../api/format-document.ts";
 import type { Acknowledged } from "./acknowledged-offsets.ts";
 import { COUNT, ENDPOINT, ID, type MessageKind, type PeerMessages } from "./peer-messages.ts";
@@ -13,8 +15,9 @@ export interface VoterReport extends VoterPosition {
   readonly isIntact: boolean;
   /** False if the disk of the controller may have been replaced. Its epoch then says nothing about earlier elections. */
   readonly remembersVotes: boolean;
-  /** True for a leader whose election or whose voters are uncommitted. Other voters may then elect the next leader. */
+  /** True while the voters, or the sender's own election, may be uncommitted. Other voters may then elect the next leader. */
   readonly mayChangeVoters: boolean;
+  readonly lastLeader?: EpochLeader | undefined;
   readonly document: FormatDocument;
   /** The voters that the sender knows. Empty for an Apache controller, like `acknowledged`. */
   readonly voters: readonly Voter[];
@@ -22,20 +25,47 @@ export interface VoterReport extends VoterPosition {
   readonly acknowledged: readonly Acknowledged[];
 }
 
-/** Null for a controller that is unformatted or recovering. */
+/** What is left of the storage of a recovering controller. */
+export interface LossReport extends ReplicaKey {
+  readonly clusterId: string;
+  /** False if it may have voted after `epoch`, and acknowledged records after `logEnd`. */
+  readonly hasVote: boolean;
+  readonly epoch: number;
+  /** Null if it cannot be read. */
+  readonly logEnd: EpochEnd | null;
+  readonly lastLeader?: EpochLeader | undefined;
+}
+
 interface Body {
+  /** Null for a recovering controller, which responds with `loss` instead. */
   readonly report: VoterReport | null;
+  readonly loss?: LossReport | undefined;
 }
 
 /** Only a controller that has lost its identity uses more of a document. That cannot happen on a host with listeners. */
 const DOCUMENT = v.object({ clusterId: v.string(), controllers: v.array(v.object({ id: ID })) });
 
+const LOG_END = v.object({ epoch: ID, endOffset: COUNT });
+const LAST_LEADER = v.optional(v.object({ id: ID, epoch: ID }));
+
 const BODY = v.object({
+  loss: v.optional(
+    v.object({
+      id: ID,
+      directoryId: v.string(),
+      clusterId: v.string(),
+      hasVote: v.boolean(),
+      epoch: ID,
+      logEnd: v.nullable(LOG_END),
+      lastLeader: LAST_LEADER,
+    }),
+  ),
   report: v.nullable(
     v.object({
       id: ID,
       epoch: ID,
-      logEnd: v.object({ epoch: ID, endOffset: COUNT }),
+      logEnd: LOG_END,
+      lastLeader: LAST_LEADER,
       isLeader: v.boolean(),
       isIntact: v.boolean(),
       remembersVotes: v.boolean(),
@@ -58,6 +88,7 @@ export const VOTER_REPORT: MessageKind<Body, Body> = {
 export class ReportRounds {
   readonly #messages: PeerMessages;
   #reports: VoterReport[] = [];
+  #losses: LossReport[] = [];
   #pending = 0;
   #nextRoundMs = 0;
 
@@ -68,6 +99,11 @@ export class ReportRounds {
   /** The reports of the current or last round. */
   get reports(): readonly VoterReport[] {
     return this.#reports;
+  }
+
+  /** The responses of recovering voters in that round. */
+  get losses(): readonly LossReport[] {
+    return this.#losses;
   }
 
   get isRunning(): boolean {
@@ -86,6 +122,7 @@ export class ReportRounds {
     nextRoundMs: number,
   ): void {
     this.#reports = [];
+    this.#losses = [];
     this.#pending = voterIds.length;
     this.#nextRoundMs = nextRoundMs;
     for (const id of voterIds) {
@@ -101,6 +138,7 @@ export class ReportRounds {
       };
       if (askIfApache()) continue;
       this.#messages.request(id, VOTER_REPORT, { report: own }, (response) => {
+        if (response?.loss?.id === id) this.#losses.push(response.loss);
         // The first request after a start has opened the connection that reveals an Apache controller.
         if (response !== null || !askIfApache()) onReport(response?.report ?? null);
       });

@@ -7,7 +7,7 @@ import {
   type ControllerFile,
   readControllerFile,
 } from "../../../host/controller/controller-file.ts";
-import { NodeSql } from "../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import { type RevertOptions, revertDirectory } from "../../../host/transfer/adopt/revert.ts";
 import { readCopies } from "../../../host/transfer/source.ts";
 import { Workspace } from "../../../host/transfer/sources/workspace.ts";

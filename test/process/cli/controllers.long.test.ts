@@ -4,7 +4,7 @@ import { closeSync, openSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { type HostedController, startControllers } from "../../../harness/controllers.ts";
-import { NodeSql } from "../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import { databaseOf } from "../../../host/workerd/controller-databases.ts";
 import { present } from "../../../src/base/assert.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { startControllers } from "../../../harness/controllers.ts";
 import { freePorts } from "../../../host/network/ports.ts";
-import { NodeSql } from "../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import { findDatabase } from "../../../host/workerd/controller-databases.ts";
 import { checksumOf } from "../../../src/base/verified-table.ts";
 import { quorate, testFolder } from "../../support/command.ts";

@@ -8,7 +8,7 @@ import { signalAll, workerdProcessesIn } from "../../../harness/controller-proce
 import { type RunningQuorum, type StartOptions, start } from "../../../host/local/start.ts";
 import { parseEvent } from "../../../host/output/log-event.ts";
 import { DEFAULT_CONTROLLER_IDS } from "../../../host/storage/data/controller-ids.ts";
-import { NodeSql } from "../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import { findDatabase } from "../../../host/workerd/controller-databases.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { startArguments } from "../../support/command.ts";

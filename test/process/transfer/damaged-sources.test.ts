@@ -3,7 +3,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { NodeSql } from "../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import { readSource, type Source } from "../../../host/transfer/source.ts";
 import { readBackupFile } from "../../../host/transfer/sources/backup-file.ts";
 import { Workspace } from "../../../host/transfer/sources/workspace.ts";

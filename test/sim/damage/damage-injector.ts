@@ -6,7 +6,7 @@
 import type { DamageError } from "../../../src/base/damage-error.ts";
 import { Prng } from "../../../src/base/prng.ts";
 import type { LogFields } from "../../../src/controller/quorum/event-lines.ts";
-import type { DamageFault } from "../fault.ts";
+import type { DamageFault, Mishap } from "../fault.ts";
 import { pick } from "../pick.ts";
 import { voterSetsOf } from "../voters/voter-sets.ts";
 import type { ControllerHost } from "../world/controller-host.ts";
@@ -26,6 +26,14 @@ const MAX_RETRIES = 30;
 /** After a loss that the voter cannot detect, all voters respond within this time: well within the wait after a start. */
 const RESPONSIVE_WITHIN_MS = 2000;
 const POLL_MS = 100;
+const LOG_DAMAGE = {
+  // The rebuild of the state needs the damaged records, but the end of the log is known.
+  records: [
+    "UPDATE raft_batch SET bytes = zeroblob(length(bytes)) WHERE rowid = (SELECT max(rowid) FROM raft_batch)",
+    "DELETE FROM state",
+  ],
+  index: ["DELETE FROM raft_epoch"],
+};
 
 interface Damaged {
   /** The faults since the voter was last intact. */
@@ -165,7 +173,26 @@ export class DamageInjector {
     return [...this.#damaged.keys()];
   }
 
-  #damage(fault: Exclude<DamageFault, FaultOf<"clock-step">>, host: ControllerHost): void {
+  /** Stops a voter and damages its disk, also beyond the minority. A "copy" needs an earlier `Disk.takeCopy`. */
+  strike(host: ControllerHost, mishap: Mishap): void {
+    const { disk } = host;
+    host.crash("crashes");
+    if (mishap === "down") return;
+    const damaged = this.#track(host);
+    if (mishap === "copy") {
+      this.#stop(host, damaged, "older-copy");
+      disk.restoreCopy();
+    } else if (mishap === "database") {
+      this.#stop(host, damaged, "lose-database");
+      loseDatabase(host);
+    } else {
+      this.#struck(host, damaged, "lose-rows", `its ${mishap}`);
+      for (const statement of LOG_DAMAGE[mishap])
+        disk.durably(() => disk.database?.sql.exec(statement));
+    }
+  }
+
+  #track(host: ControllerHost): Damaged {
     const damaged = this.#damaged.get(host) ?? {
       kinds: [],
       isRepaired: false,
@@ -173,6 +200,11 @@ export class DamageInjector {
       hasCopy: false,
     };
     this.#damaged.set(host, damaged);
+    return damaged;
+  }
+
+  #damage(fault: Exclude<DamageFault, FaultOf<"clock-step">>, host: ControllerHost): void {
+    const damaged = this.#track(host);
     if ("draw" in fault) this.#damageRows(fault, host, damaged);
     else if (fault.kind === "lose-database") {
       this.#stop(host, damaged, fault.kind);

@@ -3,7 +3,7 @@
  * long as the disk can lose the transaction.
  */
 
-import { NodeSql } from "../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import type { Row, Sql, SqlValue } from "../../../src/base/sql.ts";
 
 export class SavepointDatabase {

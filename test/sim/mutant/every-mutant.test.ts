@@ -22,9 +22,10 @@ test("planted bugs have unique names", () => {
 
 test("every invariant has a planted bug that it must detect", () => {
   const named = new Set(everyMutant.flatMap(({ detectedBy }) => detectedBy ?? []));
-  // The simulated storage and the files in `parking/` check these rules themselves.
+  // The simulated storage and the files in `damage/` and `parking/` check these rules themselves.
   const rules = [
     "reads-verified",
+    "progress-or-reason",
     "parks-only-when-idle",
     "parked-replies-are-current",
     "idle-cluster-parks",

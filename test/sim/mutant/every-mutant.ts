@@ -5,6 +5,7 @@ import { withVoterChanges } from "../voters/voter-plan.ts";
 import { ADMINISTRATION_MUTANTS } from "./administration.ts";
 import { ATTACK_MUTANTS } from "./attacks.ts";
 import { DAMAGE_MUTANTS } from "./damage.ts";
+import { DOUBLE_FAULT_MUTANTS } from "./double-faults.ts";
 import { ELECTION_MUTANTS } from "./elections.ts";
 import { IDEMPOTENCY_MUTANTS } from "./idempotency.ts";
 import { METADATA_MUTANTS } from "./metadata.ts";
@@ -27,6 +28,7 @@ export const everyMutant: readonly Mutant[] = [
   ...WORK_MUTANTS.map((mutant) => ({ ...mutant, needsWorkLimits: true })),
   ...SNAPSHOT_MUTANTS.map((mutant) => ({ ...mutant, needsSnapshots: true })),
   ...DAMAGE_MUTANTS.map((mutant) => ({ ...mutant, needsDamage: true })),
+  ...DOUBLE_FAULT_MUTANTS,
   ...ATTACK_MUTANTS.map((mutant) => ({ ...mutant, needsAdministrators: true })),
   ...ADMINISTRATION_MUTANTS.map((mutant) => ({ ...mutant, needsAdministrators: true })),
 ];

@@ -1,6 +1,11 @@
 /** The plans in which the voters change. They have their own range of seeds. */
 
 import { Prng } from "../../../src/base/prng.ts";
+import {
+  DOUBLE_FAULT_SEEDS,
+  doubleFaultPlanOf,
+  FIRST_DOUBLE_FAULT_SEED,
+} from "../damage/double-fault-plan.ts";
 import { FIRST_PARKING_SEED, PARKING_SEEDS, parkingPlanOf } from "../parking/parking-plan.ts";
 import { pick } from "../pick.ts";
 import { drawPlan, drawPlanWithoutDamage, type Plan, withDamage } from "../plan.ts";
@@ -14,6 +19,8 @@ const VOTER_PLAN_STREAM = 13;
 export function planOf(seed: number): Plan {
   if (seed >= FIRST_PARKING_SEED && seed < FIRST_PARKING_SEED + PARKING_SEEDS)
     return parkingPlanOf(seed);
+  if (seed >= FIRST_DOUBLE_FAULT_SEED && seed < FIRST_DOUBLE_FAULT_SEED + DOUBLE_FAULT_SEEDS)
+    return doubleFaultPlanOf(seed);
   if (seed < FIRST_VOTER_SEED || seed >= 2 * FIRST_VOTER_SEED) return drawPlan(seed);
   const drawn = drawPlanWithoutDamage(seed, seed % 5 === 0 ? 3 : 5);
   // A run has a fixed number of events. With fewer other requests it has more faults and changes of the voters.

@@ -26,6 +26,8 @@ export class ControllerHost {
   hasLostDisk = false;
   /** The notice that the host has replaced a database. It remains in the folder. */
   lostStorage: string | undefined;
+  /** Outlasts the instances, as in a real host. */
+  readonly faultCounts: NonNullable<NodeOptions["faultCounts"]> = {};
   readonly #world: World;
   /** The instance that gets new events; null while the process is down. */
   instance: ControllerInstance | null = null;
@@ -83,6 +85,7 @@ export class ControllerHost {
       properties: { ...own?.properties, ...world.plan.properties, ...world.plan.snapshots },
       workBudget: world.plan.work?.budget,
       damage,
+      faultCounts: this.faultCounts,
       lostStorage: this.lostStorage,
     };
     this.isEvicted = false;

@@ -69,7 +69,7 @@ function heal(world: World): void {
 }
 
 /** Runs until `done` returns true. After `forMs` it breaks `invariant`, if there is one. */
-function runUntil(
+export function runUntil(
   world: World,
   forMs: number,
   done: () => boolean,

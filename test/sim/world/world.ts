@@ -58,6 +58,7 @@ const STREAMS = {
   voters: 14,
   // A plan that parks uses 15.
   lulls: 16,
+  // A plan with a double fault uses 17.
   brokers: 100,
   clients: 200,
   administrators: 300,

@@ -1,7 +1,7 @@
 // NodeSql replaces the SQL interface of a Durable Object in tests, and must behave like it.
 
 import { expect, test } from "vitest";
-import { NodeSql } from "../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 
 test("NodeSql returns values as they were bound", () => {
   const sql = new NodeSql();

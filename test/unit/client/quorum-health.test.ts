@@ -111,6 +111,7 @@ test("a recovering controller shows its fault without a leader, and does not cou
   expect(await status()).toEqual([
     "unavailable",
     faultSentence({ controllerId: first, ...LOST }),
+    expect.stringMatching(`^Controller ${first}: repair-blocked. .* run \`quorate recover --data`),
     faultSentence({ controllerId: second, ...DOWN }),
   ]);
   const members = await client.quorum.listMembers().all();
@@ -119,7 +120,11 @@ test("a recovering controller shows its fault without a leader, and does not cou
   const headers = { Authorization: `Bearer kr_${"A".repeat(12)}_${"A".repeat(43)}` };
   expect((await gateway.ask("GET", "/quorum/members", undefined, headers)).status).toBe(401);
   const metrics = await (await gateway.raw("/metrics", { headers })).text();
-  expect(faultsOfMetrics(metrics).map(({ name }) => name)).toEqual([LOST.name, DOWN.name]);
+  expect(faultsOfMetrics(metrics).map(({ name }) => name)).toEqual([
+    LOST.name,
+    "repair-blocked",
+    DOWN.name,
+  ]);
   expect(new Set(metrics.match(/^\w+/gm))).toEqual(
     new Set([
       "quorate_controller_up",
@@ -153,7 +158,10 @@ test("no cluster is created or restored over controllers that have all lost thei
   expect((await readStatus(client)).lines).toEqual([
     "No active controller. No controller with a complete state responds.",
     "",
-    ...gateway.ids().map((controllerId) => faultSentence({ controllerId, ...LOST, detail: null })),
+    ...gateway.ids().flatMap((controllerId) => {
+      const names = [LOST.name, "repair-blocked"];
+      return names.map((name) => faultSentence({ controllerId, name, detail: null }));
+    }),
   ]);
 });
 

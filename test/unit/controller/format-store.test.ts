@@ -1,7 +1,7 @@
 /** The stored format document of a controller, and the version of its storage layout. */
 
 import { expect, test } from "vitest";
-import { NodeSql } from "../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import { checksumOf } from "../../../src/base/verified-table.ts";
 import { SqlFormatStore } from "../../../src/controller/format-store.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { NodeSql } from "../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import { checksumOf } from "../../../src/base/verified-table.ts";
 import { SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
 import { MemoryElectionStore } from "../../support/memory-election-store.ts";

@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { NodeSql } from "../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import { MAX_ROW_BYTES } from "../../../src/base/row-overflow.ts";
 import { type Batch, encodeBatch, readBatch } from "../../../src/protocol/record-batch.ts";
 import { MAX_BATCH_BYTES, type RaftLog } from "../../../src/raft/storage/raft-log.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { NodeSql } from "../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import { MAX_ROW_BYTES } from "../../../src/base/row-overflow.ts";
 import { encodeControlRecord } from "../../../src/protocol/control-record.ts";
 import {

@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { Cluster } from "../../../harness/controller/cluster.ts";
-import { NodeSql } from "../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import type { Row, Sql, SqlValue } from "../../../src/base/sql.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
 import type { FormatDocument } from "../../../src/controller/api/format-document.ts";

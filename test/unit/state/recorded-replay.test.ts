@@ -1,7 +1,7 @@
 /** The replay of the log that Kafka 4.3.1 wrote, compared with Kafka's own snapshots. */
 
 import { describe, expect, it } from "vitest";
-import { NodeSql } from "../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import { applyBatch } from "../../../src/state/metadata-writer.ts";
 import { MetadataReader } from "../../../src/state/table/metadata-reader.ts";
 import { brokerRow } from "../../../src/state/table/rows/broker-row.ts";

@@ -2,7 +2,7 @@
 
 import type { ControllerProcess } from "../../../../harness/controller-process.ts";
 import { waitMs, withTimeout } from "../../../../harness/wait.ts";
-import { NodeSql } from "../../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { quarantine } from "../../../../host/storage/databases/quarantine.ts";
 import type { FaultContext } from "../driver/faults.ts";
 import { committedOffset, type Run, retry } from "../driver/run.ts";

@@ -1,7 +1,7 @@
 /** Differences between the databases of controllers must be detected. */
 
 import { expect, test } from "vitest";
-import { NodeSql } from "../../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { type Batch, encodeBatch, readBatch } from "../../../../src/protocol/record-batch.ts";
 import { SqlLog } from "../../../../src/raft/storage/sql-log.ts";
 import { discardState } from "../../../../src/state/table/sql-state-end.ts";

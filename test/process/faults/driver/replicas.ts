@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { globSync } from "node:fs";
 import { join } from "node:path";
-import { NodeSql } from "../../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import type { Row, Sql } from "../../../../src/base/sql.ts";
 import { complete } from "../../../../src/base/steps.ts";
 import { readBatches } from "../../../../src/protocol/record-batch.ts";

@@ -113,7 +113,7 @@ describe("without an intact majority", () => {
     cluster.start(behind);
     cluster.run(60_000);
     expect(cluster.status(damaged)).toMatchObject({ logEndOffset: 0 });
-    expect(cluster.faults(damaged)).toEqual(["log-damaged"]);
+    expect(cluster.faults(damaged)).toEqual(["log-damaged", "repair-blocked"]);
     expect(cluster.status(behind).role).not.toBe("leader");
     cluster.start(leader);
     for (const id of cluster.ids) expect(cluster.topics(id)).toEqual(["acknowledged"]);

@@ -4,7 +4,7 @@
  */
 
 import fc from "fast-check";
-import { NodeSql } from "../../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { Prng } from "../../../../src/base/prng.ts";
 import { randomUuid, type Uuid } from "../../../../src/base/uuid.ts";
 import type { FormatDocument } from "../../../../src/controller/api/format-document.ts";

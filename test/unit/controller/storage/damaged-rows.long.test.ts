@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { NodeSql } from "../../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { testFolder } from "../../../support/command.ts";
 import { UNDETECTABLE, undetectedChanges } from "./damaged-rows.ts";
 import { answersOf, smallDatabase, wrongAnswers } from "./small-database.ts";

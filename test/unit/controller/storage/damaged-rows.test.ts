@@ -1,7 +1,7 @@
 /** Damage to the log, the snapshots, the election and the format is reported, or changes no answer. */
 
 import { expect, test } from "vitest";
-import { NodeSql } from "../../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { MAX_ROW_BYTES } from "../../../../src/base/row-overflow.ts";
 import { discardFormat } from "../../../../src/controller/format-store.ts";
 import { sqlSourceStores } from "../../../../src/controller/node-stores.ts";

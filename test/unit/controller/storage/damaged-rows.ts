@@ -1,6 +1,6 @@
 /** Damages the rows of a table in every way that one flipped bit or one lost row can, and compares the answers. */
 
-import type { NodeSql } from "../../../../host/storage/data/node-sql.ts";
+import type { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import type { SqlValue } from "../../../../src/base/sql.ts";
 import { answersOf, wrongAnswers } from "./small-database.ts";
 

@@ -1,6 +1,6 @@
 /** A small database with rows of every kind, and everything that can be read from it. */
 
-import { NodeSql } from "../../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { DamageError } from "../../../../src/base/damage-error.ts";
 import type { Sql } from "../../../../src/base/sql.ts";
 import { sqlSourceStores } from "../../../../src/controller/node-stores.ts";

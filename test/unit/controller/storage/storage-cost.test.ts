@@ -1,7 +1,7 @@
 /** The cost of verifying the storage does not grow with the log. */
 
 import { expect, test } from "vitest";
-import { NodeSql } from "../../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import type { Sql } from "../../../../src/base/sql.ts";
 import { sqlSourceStores } from "../../../../src/controller/node-stores.ts";
 import { type Batch, readBatch } from "../../../../src/protocol/record-batch.ts";

@@ -3,7 +3,7 @@
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { makeTestFolder } from "../../../../harness/kafka/test-folder.ts";
-import { NodeSql } from "../../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { DamageError } from "../../../../src/base/damage-error.ts";
 import { MAX_ROW_BYTES } from "../../../../src/base/row-overflow.ts";
 import { discardState, IN_ROW_BYTES } from "../../../../src/state/table/sql-state-end.ts";

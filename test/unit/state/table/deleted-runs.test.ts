@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
-import { NodeSql } from "../../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { WorkBudget, WorkCost } from "../../../../src/base/work-budget.ts";
 import { CountedStore } from "../../../../src/state/table/counted-store.ts";
 import { windowsOf } from "../../../../src/state/table/row-scans.ts";

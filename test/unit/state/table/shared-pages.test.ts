@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { NodeSql } from "../../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { Prng } from "../../../../src/base/prng.ts";
 import { orderedUuid, type Uuid } from "../../../../src/base/uuid.ts";
 import {

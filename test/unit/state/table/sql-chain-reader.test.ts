@@ -1,7 +1,7 @@
 /** Reading many rows together returns the same as reading each of them. */
 
 import { expect, test } from "vitest";
-import { NodeSql } from "../../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { SqlVersionedStore } from "../../../../src/state/table/sql-versioned-store.ts";
 import { pruneAll } from "../../../support/memory-versioned-store.ts";
 

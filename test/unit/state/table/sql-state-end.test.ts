@@ -1,7 +1,7 @@
 /** What a store finds when it opens its tables: nothing, another layout, or damage. */
 
 import { expect, test } from "vitest";
-import { NodeSql } from "../../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { DamageError } from "../../../../src/base/damage-error.ts";
 import { discardState } from "../../../../src/state/table/sql-state-end.ts";
 import { SqlVersionedStore } from "../../../../src/state/table/sql-versioned-store.ts";

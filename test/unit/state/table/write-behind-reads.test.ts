@@ -1,7 +1,7 @@
 /** What the write-behind store reads from the table, and what it has in memory. */
 
 import { expect, test } from "vitest";
-import { NodeSql } from "../../../../host/storage/data/node-sql.ts";
+import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import type { SqlValue } from "../../../../src/base/sql.ts";
 import { SqlVersionedStore } from "../../../../src/state/table/sql-versioned-store.ts";
 import { WriteBehindStore } from "../../../../src/state/table/write-behind-store.ts";

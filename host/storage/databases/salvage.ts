@@ -1,0 +1,42 @@
+// Reads the vote of a controller from a database with a damaged write-ahead log. SQLite would drop all transactions from the
+// damage on, but their frames have checksums of their own. With its vote, the controller can rejoin while another voter is down.
+
+import { constants, copyFileSync, rmSync } from "node:fs";
+import type { Salvaged } from "../../../src/controller/node-event.ts";
+import { SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
+import { endOf } from "../../../src/raft/storage/raft-log.ts";
+import { SqlLog } from "../../../src/raft/storage/sql-log.ts";
+import { NodeSql } from "./node-sql.ts";
+import { DATABASE_FILES } from "./quarantine.ts";
+import { replayDamagedLog, writeAheadLogDamage } from "./write-ahead-log.ts";
+
+/** Null if the write-ahead log is not the damaged part, or the vote is in doubt. Works on a temporary copy, and does not throw. */
+export function salvage(database: string): Salvaged | null {
+  const image = `${database}-salvage`;
+  try {
+    if (writeAheadLogDamage(database) === null) return null;
+    copyFileSync(database, image, constants.COPYFILE_FICLONE);
+    const damagedPages = replayDamagedLog(database, image);
+    return damagedPages && readImage(image, damagedPages);
+  } catch {
+    // After further damage, or on a full disk, the controller recovers without its vote.
+    return null;
+  } finally {
+    for (const suffix of DATABASE_FILES) rmSync(image + suffix, { force: true });
+  }
+}
+
+function readImage(image: string, damagedPages: ReadonlySet<number>): Salvaged | null {
+  const sql = new NodeSql(image);
+  try {
+    // The table has one row, and therefore one page.
+    const [table] = sql.all("SELECT rootpage FROM sqlite_schema WHERE name = 'raft_election'");
+    if (table === undefined || damagedPages.has(Number(table.rootpage))) return null;
+    const election = new SqlElectionStore(sql).load();
+    // A damaged page could hide the last rows of the log.
+    const logEnd = damagedPages.size === 0 ? endOf(new SqlLog(sql)) : null;
+    return election && { election, logEnd };
+  } finally {
+    sql.close();
+  }
+}
