@@ -327,7 +327,7 @@ export class QuorumNode implements OpenNode {
         events: this.#events,
         faults: this.#faults,
         origin: this.#origin,
-        isReplaced: () => this.#peerWatch.hasSuccessor,
+        isReplaced: (atMs) => this.#peerWatch.isReplaced(atMs),
         peerMessages: this.#peerMessages,
         clones: this.#clones,
         nowMs,

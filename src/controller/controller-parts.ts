@@ -58,8 +58,8 @@ export interface BuildOptions {
   readonly faults: Faults;
   readonly peerMessages: PeerMessages;
   readonly clones: CloneWatch;
-  /** See `PeerWatch.hasSuccessor`. */
-  readonly isReplaced: () => boolean;
+  /** See `PeerWatch.isReplaced`. */
+  readonly isReplaced: (nowMs: number) => boolean;
   /** Damage that is not repaired yet. */
   readonly damage: Damage | null;
   /** False for a controller that was just formatted. */

@@ -59,8 +59,8 @@ export interface ReplicaOptions {
   readonly clock?: ReplicaClock;
   /** Whether another voter is an Apache controller. By default none is. */
   readonly isApache?: (id: number) => boolean;
-  /** Whether a peer belongs to a quorum that a recovery has created from this one, and that has had a leader. */
-  readonly isReplaced?: () => boolean;
+  /** Whether this quorum has stopped working, and a recovery has created another one that has had a leader. */
+  readonly isReplaced?: (nowMs: number) => boolean;
   readonly elections: ElectionStore;
   readonly prng: Prng;
   readonly nowMs: number;
@@ -106,7 +106,7 @@ export class Core {
   readonly snapshots: Snapshots;
   readonly guard: ObserverGuard | null;
   readonly clock: ReplicaClock;
-  readonly isReplaced: () => boolean;
+  readonly isReplaced: (nowMs: number) => boolean;
   readonly isApache: (id: number) => boolean;
   readonly prng: Prng;
   readonly timing: RaftTiming;

@@ -51,8 +51,7 @@ export function withholdReason(core: Core, candidacy: Candidacy): WithholdReason
   if (rejection?.batchEpoch === logEnd.epoch && logEnd.endOffset > rejection.baseOffset)
     return "record-rejected";
   if (isOwn && core.log.applyFailure != null) return "apply-failed";
-  // A quorum that has committed since the start of this voter continues. One that returns must not become a second one.
-  if (isOwn && isPreVote && core.highWatermark < 0 && core.isReplaced()) return "quorum-replaced";
+  if (isOwn && isPreVote && core.isReplaced(core.nowMs)) return "quorum-replaced";
   // A candidate has ended the previous epoch already. It leads and hands over, which takes less time than another election.
   if (isOwn && isPreVote && !core.clock.mayStand(core.nowMs)) return "clock-skewed";
   return null;

@@ -16,5 +16,12 @@ export function needsQuarantine(env: Env, controllerId: number, damage: Damage):
   if (damage.part !== "committed-records" || env.QUARANTINED_LOGS === undefined) return false;
   // `quorate follow` keeps its log in place.
   if (JSON.parse(env.FORMAT_DOCUMENT ?? "{}").isFollower === true) return false;
-  return damage.detail !== quarantinedDamage(env, controllerId)?.detail;
+  // While no intact leader is available, the voter opens its log again, and finds the same loss.
+  const copied = quarantinedDamage(env, controllerId);
+  return copied === undefined || lostOffsets(copied) !== lostOffsets(damage);
+}
+
+/** The part of the detail that names neither the leader nor the folder of the copy. */
+function lostOffsets({ detail }: Damage): string {
+  return /committed offsets [^;]+/.exec(detail)?.[0] ?? detail;
 }

@@ -25,7 +25,7 @@ export type PeerProblem = QuorumConflict | { readonly kind: "refused"; readonly 
 interface PeerWatchParts {
   readonly faults: Faults;
   /** Both are undefined while the storage is closed. */
-  replica(): Pick<Replica, "isVoter" | "highWatermark"> | undefined;
+  replica(): Pick<Replica, "isVoter" | "isLeader" | "isCaughtUp" | "highWatermark"> | undefined;
   log(): Pick<StoredLog, "committedEndOffset" | "endOffsetForEpoch"> | undefined;
 }
 
@@ -38,18 +38,23 @@ interface Report {
 const REPORT_MS = 10_000;
 /** More than a quorum has voters. A caller chooses its id. */
 const MAX_REPORTS = 16;
+/** Far longer than an election. A quorum without a leader for this time has stopped working. */
+const MAX_LEADERLESS_MS = 30_000;
 
 export class PeerWatch {
   readonly #parts: PeerWatchParts;
   /** By node id. */
   readonly #reports = new SeededMap<number, Report>();
+  /** When this controller last led, or kept up with a leader. */
+  #ledMs = Number.NEGATIVE_INFINITY;
 
   constructor(parts: PeerWatchParts) {
     this.#parts = parts;
   }
 
-  /** Whether a peer belongs to a newer generation that has elected a leader. */
-  get hasSuccessor(): boolean {
+  /** Whether this quorum has stopped working, and a peer belongs to a newer generation that has elected a leader. */
+  isReplaced(nowMs: number): boolean {
+    if (nowMs - this.#ledMs < MAX_LEADERLESS_MS) return false;
     return [...this.#reports.values()].some(
       ({ problem }) => problem.kind === "newer-quorum" && problem.hasHadLeader,
     );
@@ -79,6 +84,8 @@ export class PeerWatch {
 
   /** To be called after each batch of events. */
   settle(nowMs: number): void {
+    const replica = this.#parts.replica();
+    if (replica?.isLeader || replica?.isCaughtUp(nowMs)) this.#ledMs = nowMs;
     if (nowMs < this.nextDeadlineMs()) return;
     for (const [id, { expiryMs }] of this.#reports) if (expiryMs <= nowMs) this.#reports.delete(id);
     this.#updateFaults(nowMs);

@@ -25,6 +25,8 @@ import {
 } from "../../../host/workerd/controller-databases.ts";
 import { Recoveries } from "../../../host/workerd/recoveries.ts";
 import { StorageGuard } from "../../../host/workerd/storage-guard.ts";
+import type { Env } from "../../../workers/bindings/env.ts";
+import { needsQuarantine } from "../../../workers/controller/log-quarantine.ts";
 import { testFolder } from "../../support/command.ts";
 
 const CORRUPT = "database disk image is malformed: SQLITE_CORRUPT";
@@ -124,6 +126,15 @@ test("committed records are copied before the next start, which fails without th
     write("later");
   }
   expect(readFileSync(join(folder, `${basename(database)}-wal`), "utf8")).toBe("original-wal");
+});
+
+test("the same committed records are copied only once, also under another leader", () => {
+  const copied = { 2: "leader 1 lacks the committed offsets 5 to 9; they are kept in a folder" };
+  const env = { QUARANTINED_LOGS: JSON.stringify(copied) } as Env;
+  const needsCopy = (detail: string) =>
+    needsQuarantine(env, 2, { part: "committed-records", detail });
+  expect(needsCopy("leader 3 lacks the committed offsets 5 to 9")).toBe(false);
+  expect(needsCopy("leader 3 lacks the committed offsets 5 to 90")).toBe(true);
 });
 
 test("a failing database stays in place while another controller is repaired", () => {

@@ -50,6 +50,15 @@ test("a majority that starts beside a newer quorum with a leader elects none unt
   expect(hasLeader()).toBe(true);
 });
 
+test("voters that have had no leader for a minute elect none beside a newer quorum", () => {
+  const { cluster, runInConflict, hasLeader } = withNewerQuorum(true);
+  cluster.route = () => "fail";
+  runInConflict(60);
+  cluster.route = null;
+  runInConflict(15);
+  expect(hasLeader()).toBe(false);
+});
+
 test("a newer quorum that has never had a leader does not keep a majority from starting", () => {
   const { cluster, ids, runInConflict, hasLeader } = withNewerQuorum(false);
   for (const id of ids) cluster.start(id);
