@@ -35,9 +35,9 @@ export async function connectionFindings(
   const ofListeners = [...certificates].flatMap(([listener, tls]) => {
     const { host } =
       advertisedListeners.find(({ name }) => name === listener) ?? advertisedListeners[0];
-    const connectsToVoters = listener === first && others.length > 0;
+    const isFirst = listener === first;
     return [
-      ownFindings(tls, { listener, host, connectsToVoters }),
+      ownFindings(tls, { listener, host, isFirst, connectsToVoters: isFirst && others.length > 0 }),
       ...peers.brokers.map((broker) => brokerFindings(tls, listener, broker)),
     ];
   });
@@ -47,23 +47,27 @@ export async function connectionFindings(
   return (await Promise.all([...ofListeners, ...ofVoters])).flat();
 }
 
+interface OwnListener {
+  readonly listener: string;
+  readonly host: string;
+  /** A controller uses the certificate of any further listener only as a server. */
+  readonly isFirst: boolean;
+  readonly connectsToVoters: boolean;
+}
+
 /**
  * The controller's certificate stands for those of the nodes that cannot be asked. A refusal that Java shares is only a note: in a
  * cluster that works with Apache, the other nodes then have other certificates or trust stores.
  */
 async function ownFindings(
   tls: ListenerTls,
-  {
-    listener,
-    host,
-    connectsToVoters,
-  }: { listener: string; host: string; connectsToVoters: boolean },
+  { listener, host, isFirst, connectsToVoters }: OwnListener,
 ): Promise<Finding[]> {
   try {
     const { ofClient, ofServer } = await tryInMemory(tls, tls, host);
     const refusals = [ofClient, connectsToVoters ? ofServer : null].filter((one) => one !== null);
     return refusals.map(({ reason, isStricterThanJava }) => ({
-      isBlocker: isStricterThanJava,
+      isBlocker: isStricterThanJava && isFirst,
       text: `The listener ${listener} would refuse a node with the certificate of this controller: ${reason}.`,
     }));
   } catch (error) {

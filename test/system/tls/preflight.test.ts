@@ -140,6 +140,17 @@ test("a sole voter that requests no certificates has no blocker in its trust sto
   ).toEqual([]);
 });
 
+test("a certificate only for servers is a note on a second listener", async () => {
+  const findings = await check({
+    ...secured(CHAINS.serverAuthority, CHAINS.serverAuthority),
+    "controller.listener.names": "CONTROLLER,SECURE",
+    listeners: `CONTROLLER://${HOST}:1,SECURE://${HOST}:2`,
+    "listener.security.protocol.map": "CONTROLLER:PLAINTEXT,SECURE:SSL",
+  });
+  expect(findings.blockers).toEqual([]);
+  expect(findings.notes).toContainEqual(expect.stringContaining(CAUSES[1][1]));
+});
+
 test("a voter that is down is a note, and one with another host in its certificate a blocker", async () => {
   const { storePath } = authority.issue("moved", { hosts: ["other"] });
   const { port } = await startPeer({ storePath, trusted: "" });
