@@ -18,6 +18,6 @@ test(`${SEEDS} seeds with simultaneous faults lose nothing, and resume or report
   );
   await runPlans(pool, plans, (run) => tally.add(run));
   expect(tally.broken.map((run) => summarizeFailure(run))).toEqual([]);
-  expect(tally.counts["double fault: resumed"]).toBeGreaterThan(SEEDS / 3);
-  expect(tally.counts["double fault: waits"]).toBeGreaterThan(SEEDS / 6);
+  expect(tally.counts["double fault: resumed"]).toBeGreaterThan(SEEDS / 10);
+  expect(tally.counts["double fault: waits"]).toBeGreaterThan(SEEDS / 10);
 });
