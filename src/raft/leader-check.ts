@@ -51,9 +51,16 @@ export function isLeaderSilent(core: Core, { check }: Follower): boolean {
   if (nowMs < check.stepEndMs) return false;
   const lateMs = nowMs - check.stepEndMs;
   if (lateMs > LATE_TIMER_MS) timeouts.onDelay(lateMs);
-  else check.unansweredMs += STEP_MS;
-  check.stepEndMs = nowMs + STEP_MS;
+  else check.unansweredMs += stepMs(core);
+  check.stepEndMs = nowMs + stepMs(core);
   return check.unansweredMs >= timeouts.leaderCheckTimeoutMs;
+}
+
+/** A check that lasts as long as the fetch timeout cannot start an election sooner, so it needs no frequent timer. */
+function stepMs({ timeouts }: Core): number {
+  return timeouts.leaderCheckTimeoutMs < timeouts.fetchTimeoutMs
+    ? STEP_MS
+    : timeouts.fetchTimeoutMs;
 }
 
 export function leaderCheckDeadlineMs({ check }: Follower): number {
@@ -71,7 +78,7 @@ function sendCheck(core: Core, check: LeaderCheck): void {
   );
   check.sentMs = nowMs;
   check.unansweredMs = 0;
-  check.stepEndMs = nowMs + STEP_MS;
+  check.stepEndMs = nowMs + stepMs(core);
 }
 
 /** Handles the answer of the leader. Returns false if it does not lead this epoch any more. */
