@@ -1,0 +1,80 @@
+/** The goal that an operator gives the planner, and the plan that reaches it. */
+
+import type { Uuid } from "../../base/uuid.ts";
+
+export type Goal =
+  /** Moves all replicas off the brokers, which may be fenced or unregistered. Other replicas stay. */
+  | { readonly kind: "decommission"; readonly brokerIds: readonly number[] }
+  /** Repairs rack violations, and evens out replicas and preferred leaders. */
+  | { readonly kind: "rebalance" }
+  /** Adds or removes replicas of one topic. Other replicas stay. */
+  | {
+      readonly kind: "replication-factor";
+      readonly topicId: Uuid;
+      readonly replicationFactor: number;
+    };
+
+export interface PlanOptions {
+  /** Brokers that must get no new replicas although they are active. */
+  readonly excludedBrokerIds?: readonly number[];
+  /**
+   * The `destinationIds` of an earlier plan for the same goal. Those that are still registered remain the destinations, so that
+   * the restart of a broker does not change the result of an operation.
+   */
+  readonly destinationIds?: readonly number[];
+}
+
+/** The change of one partition. It can add several replicas, or only change their order. */
+export interface Move {
+  readonly topicId: Uuid;
+  readonly partitionIndex: number;
+  /** The replicas once a running reassignment has finished. */
+  readonly from: readonly number[];
+  /** The preferred leader is first. */
+  readonly to: readonly number[];
+}
+
+/** Leaders are preferred leaders. */
+export interface BrokerCounts {
+  readonly brokerId: number;
+  readonly rack: string | null;
+  readonly replicasBefore: number;
+  readonly replicasAfter: number;
+  readonly leadersBefore: number;
+  readonly leadersAfter: number;
+}
+
+/** A partition that the goal has to change, but that cannot change now. It has no move. */
+export interface BlockedPartition {
+  readonly topicId: Uuid;
+  readonly topicName: string;
+  readonly partitionIndex: number;
+  readonly reason: "no-leader" | "out-of-sync";
+  /** Sentences with the reason and the remedy. */
+  readonly message: string;
+}
+
+export const MAX_LISTED_BLOCKED = 1000;
+
+/** Does not refer to the view from which it was computed. */
+export interface Plan {
+  readonly moveCount: number;
+  /** Decodes one move. Indexes run from 0 to `moveCount - 1`, by topic name and partition index. */
+  moveAt(index: number): Move;
+  /** All brokers that are registered or have replicas, by id. */
+  readonly brokers: readonly BrokerCounts[];
+  /** The brokers that can get new replicas. */
+  readonly destinationIds: readonly number[];
+  /** The replicas that the moves add to partitions. */
+  readonly copies: number;
+  /** No plan reaches the goal with equally even counts and fewer copies. The optimum can be higher. */
+  readonly copiesLowerBound: number;
+  /** Numbers of partitions, see `rack-spread.ts`. */
+  readonly rackViolationsBefore: number;
+  readonly rackViolationsAfter: number;
+  readonly blockedCount: number;
+  /** The first `MAX_LISTED_BLOCKED`. */
+  readonly blocked: readonly BlockedPartition[];
+  /** Sentences for the operator. The first says that the plan knows neither sizes nor free space. */
+  readonly warnings: readonly string[];
+}
