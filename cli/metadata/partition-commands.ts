@@ -9,7 +9,7 @@ import type {
 import { integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
-import { changeOutput, listOutput, type Output } from "../command/output.ts";
+import { changeOutput, listOutput, note, type Output } from "../command/output.ts";
 
 /** Some partitions have no new leader. */
 const PARTIAL_STATUS = 2;
@@ -89,6 +89,11 @@ async function startReassignment(
     );
   }
   await client.reassignments.start({ topic, partition, replicas });
+  if (value.leader_id < 0) {
+    note(
+      `Warning: ${topic}/${partition} has no leader, so new replicas cannot copy it. The reassignment waits until it has one. See \`quorate why ${topic} ${partition}\`.`,
+    );
+  }
   return changeOutput(
     `Reassigning ${topic}/${partition} to ${replicas.join()}. \`quorate reassignment list\` shows it until the new replicas are in the ISR.`,
     { topic_name: topic, partition_id: partition, replicas },

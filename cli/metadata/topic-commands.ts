@@ -3,7 +3,7 @@
 import { type Command, Option } from "commander";
 import type { ListedPartitionState } from "../../src/client/areas/partitions.ts";
 import type { KafkaPartition, QuorateClient } from "../../src/client/quorate-client.ts";
-import { counted } from "../../src/client/sentences/words.ts";
+import { counted, factorText } from "../../src/client/sentences/words.ts";
 import { addConfig, dryRunOption, integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
@@ -53,11 +53,11 @@ export function addTopicCommands(program: Command): void {
 /** The topics in name order. */
 export async function listTopics(client: QuorateClient, prefix?: string): Promise<Output> {
   return listOutput(
-    await client.topics.list({ prefix }).all(),
+    await client.topics.list({ prefix, includeReplicationFactors: true }).all(),
     {
       TOPIC: (topic) => topic.topic_name,
       PARTITIONS: (topic) => topic.partitions_count,
-      REPLICAS: (topic) => topic.replication_factor,
+      REPLICAS: (topic) => factorText(topic.replication_factors),
       ID: (topic) => topic.topic_id ?? "-",
     },
     "No topics, or none that you may describe.",
@@ -67,15 +67,17 @@ export async function listTopics(client: QuorateClient, prefix?: string): Promis
 async function describeTopic(client: QuorateClient, name: string): Promise<Output> {
   const { value: topic } = await client.topics.get(name);
   const partitions = await client.partitions.list(name).all();
+  const sizes = partitions.map((one) => one.replica_ids.length - one.adding_replicas.length);
+  const factors = [...new Set(sizes)].sort((a, b) => a - b);
   const lines = [
     `Topic               ${topic.topic_name}`,
     `Id                  ${topic.topic_id}`,
     `Partitions          ${topic.partitions_count}`,
-    `Replication factor  ${topic.replication_factor}`,
+    `Replication factor  ${factorText(factors)}`,
     "",
     ...partitionTable(partitions, "No partitions.").lines,
   ];
-  return { value: { ...topic, partitions }, lines };
+  return { value: { ...topic, replication_factors: factors, partitions }, lines };
 }
 
 async function listPartitions(client: QuorateClient, { state }: { state?: string }) {

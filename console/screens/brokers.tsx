@@ -170,7 +170,7 @@ export function BrokerScreen({ id }: { id: number }) {
           tasks={{
             "List the partitions": [curlRead(`/brokers/${id}/partitions`)],
             "Unregister a decommissioned broker": [
-              curl("DELETE", `/brokers/${id}`),
+              curl("POST", `/brokers/${id}:unregister`),
               `kafka-cluster.sh unregister --bootstrap-server "$BROKER" --id ${id}`,
             ],
           }}

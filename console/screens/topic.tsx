@@ -1,6 +1,6 @@
 /** One topic: its partitions, its own configs and its history. */
 
-import { configText, counted } from "../../src/client/sentences/words.ts";
+import { configText, counted, factorText } from "../../src/client/sentences/words.ts";
 import { Commands, curl, curlRead, kafkaTool, quoted } from "../parts/commands.tsx";
 import { HistorySection, useHistory } from "../parts/history-list.tsx";
 import { Facts, Heading, More, Section, submitting } from "../parts/layout.tsx";
@@ -11,7 +11,10 @@ import { PAGE_ROWS, useQuery, useRows } from "../state/query.ts";
 import { api } from "../state/session.ts";
 
 export function TopicScreen({ name }: { name: string }) {
-  const topic = useQuery([], (read) => api().topics.get(name, read)).value?.value;
+  const topic = useQuery([], async (read) => {
+    const options = { ...read, prefix: name, pageSize: 1, includeReplicationFactors: true };
+    return (await api().topics.list(options).first()).value.data;
+  }).value?.find(({ topic_name }) => topic_name === name);
   const partitions = useRows([], (options) => api().partitions.list(name, options));
   const configs = useQuery([], async (read) =>
     (await api().topicConfigs.list(name, read).all()).filter(
@@ -27,7 +30,8 @@ export function TopicScreen({ name }: { name: string }) {
         about={
           topic ? (
             <>
-              {counted(count, "partition")}, replication factor {topic.replication_factor}, id&nbsp;
+              {counted(count, "partition")}, replication factor{" "}
+              {factorText(topic.replication_factors)}, id&nbsp;
               <code>{topic.topic_id}</code>
             </>
           ) : (

@@ -1,7 +1,7 @@
 /** All topics, and the partitions that are in an unhealthy state. */
 
 import type { KafkaPartition } from "../../src/client/quorate-client.ts";
-import { counted, grouped } from "../../src/client/sentences/words.ts";
+import { counted, factorText, grouped } from "../../src/client/sentences/words.ts";
 import { Command, Commands, curl, curlRead, kafkaTool, quorate } from "../parts/commands.tsx";
 import {
   Empty,
@@ -118,7 +118,7 @@ function TopicList({
   unhealthy: Map<string, KafkaPartition[]> | undefined;
 }) {
   const query = useRows([prefix], (options) =>
-    api().topics.list({ ...options, prefix: prefix || undefined }),
+    api().topics.list({ ...options, prefix: prefix || undefined, includeReplicationFactors: true }),
   );
   return (
     <Loaded query={query}>
@@ -155,7 +155,7 @@ function TopicList({
                   ),
                 ],
                 ["Partitions", (row) => grouped(row.partitions_count), "number"],
-                ["Replication", (row) => row.replication_factor, "number"],
+                ["Replication", (row) => factorText(row.replication_factors), "number"],
                 unhealthy !== undefined && [
                   "State",
                   (row) => <TopicHealth partitions={unhealthy.get(row.topic_name) ?? []} />,

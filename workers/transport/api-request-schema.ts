@@ -87,7 +87,7 @@ const read = v.variant("what", [
   }),
   what(["broker"], { brokerId: int32 }),
   what(["replicas-of-broker"], { brokerId: int32, page }),
-  what(["topics"], { page, prefix: v.optional(text) }),
+  what(["topics"], { page, prefix: v.optional(text), includesFactors: flag }),
   what(["topic"], {
     name: text,
     partitions: v.optional(v.object({ from: offset, limit: integer(0, MAX_ITEMS) })),

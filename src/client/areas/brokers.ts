@@ -6,6 +6,7 @@ import type {
   KafkaBrokerHeartbeat,
   KafkaBrokerList,
   KafkaBrokerRegistration,
+  KafkaBrokerUnregistration,
   KafkaPartitionList,
   KafkaReplicaList,
   RegisterBrokerRequest,
@@ -58,7 +59,11 @@ export class BrokersArea extends Area {
     return this.calls.call("sendHeartbeat", { params: { broker_id: broker }, body }, options);
   }
 
-  unregister(broker: number, options: WriteOptions = {}): Promise<ApiResponse<null>> {
+  /** Removes the registration of a broker, and moves none of its replicas. */
+  unregister(
+    broker: number,
+    options: WriteOptions = {},
+  ): Promise<ApiResponse<KafkaBrokerUnregistration>> {
     return this.calls.call("unregisterBroker", { params: { broker_id: broker } }, options);
   }
 }

@@ -17,13 +17,21 @@ import type {
 import { Area } from "./area.ts";
 import type { DescribeOptions } from "./cluster.ts";
 
+export interface TopicListOptions extends ListOptions {
+  readonly prefix?: string | undefined;
+  /** Whether topics contain `replication_factors`. */
+  readonly includeReplicationFactors?: boolean | undefined;
+}
+
 export class TopicsArea extends Area {
   /** The topics that the caller is authorized to see, in name order. */
   list({
     prefix,
+    includeReplicationFactors,
     ...options
-  }: ListOptions & { readonly prefix?: string | undefined } = {}): Listing<KafkaTopicList> {
-    return this.calls.list("listTopics", { query: { prefix } }, options);
+  }: TopicListOptions = {}): Listing<KafkaTopicList> {
+    const query = { prefix, include_replication_factors: includeReplicationFactors };
+    return this.calls.list("listTopics", { query }, options);
   }
 
   get(

@@ -46,8 +46,8 @@ export interface Responses {
   alterBrokerConfigs: null;
   listBrokers: types.KafkaBrokerList;
   registerBroker: types.KafkaBrokerRegistration;
+  unregisterBroker: types.KafkaBrokerUnregistration;
   getBroker: types.KafkaBroker;
-  unregisterBroker: null;
   sendHeartbeat: types.KafkaBrokerHeartbeat;
   listBrokerPartitions: types.KafkaPartitionList;
   listBrokerReplicas: types.KafkaReplicaList;
@@ -268,15 +268,15 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, Endpoint>> = {
     path: "/kafka/v3/clusters/{cluster_id}/brokers",
     takesKey: true,
   },
+  unregisterBroker: {
+    method: "POST",
+    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}:unregister",
+    takesKey: true,
+  },
   getBroker: {
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}",
     takesOffset: true,
-  },
-  unregisterBroker: {
-    method: "DELETE",
-    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}",
-    takesKey: true,
   },
   sendHeartbeat: {
     method: "POST",

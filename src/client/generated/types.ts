@@ -131,6 +131,11 @@ export interface KafkaBrokerRegistration {
   readonly log_dirs: readonly string[];
 }
 
+export interface KafkaBrokerUnregistration {
+  readonly cluster_id: string;
+  readonly broker_id: number;
+}
+
 export interface KafkaBrokerHeartbeat {
   readonly kind: "KafkaBrokerHeartbeat";
   readonly metadata: { readonly self: string; readonly resource_name: string };
@@ -388,7 +393,13 @@ export interface KafkaTopic {
   /** A Kafka UUID; null with validate_only. */
   readonly topic_id: string | null;
   readonly is_internal: boolean;
+  /** The number of replicas of partition 0, as in Kafka's tools. */
   readonly replication_factor: number;
+  /**
+   * The distinct factors of all partitions, ascending, without replicas that a reassignment is
+   * adding. Only with include_replication_factors.
+   */
+  readonly replication_factors?: readonly number[] | undefined;
   readonly partitions_count: number;
   readonly partitions: { readonly related: string };
   readonly configs: { readonly related: string };

@@ -48,6 +48,11 @@ export function configText(name: string, value: string | null): string {
   return `${value} (${rounded === exact ? "" : "about "}${counted(rounded, singular, plural)})`;
 }
 
+/** The replication factor of a topic from the ascending ones of its partitions: "3", or "1 to 2" if they differ. */
+export function factorText(factors: readonly number[] = []): string {
+  return factors.length > 1 ? `${factors[0]} to ${factors.at(-1)}` : String(factors[0] ?? "-");
+}
+
 /** "11, 12", or "none". */
 export function idList(ids: readonly unknown[]): string {
   return ids.join(", ") || "none";

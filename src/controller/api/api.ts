@@ -118,7 +118,13 @@ export type MetadataRead =
   | { readonly what: "brokers" }
   | { readonly what: "broker"; readonly brokerId: number }
   | { readonly what: "controllers" }
-  | { readonly what: "topics"; readonly page: Page; readonly prefix?: string | undefined }
+  | {
+      readonly what: "topics";
+      readonly page: Page;
+      readonly prefix?: string | undefined;
+      /** Reads every partition, for `replicationFactors`. */
+      readonly includesFactors?: boolean;
+    }
   | {
       readonly what: "topic";
       readonly name: string;

@@ -60,6 +60,13 @@ export interface VisiblePage extends NextPage {
   readonly shown: string | null;
 }
 
+export interface ListedTopic extends TopicState {
+  /** The number of replicas of partition 0. */
+  readonly replicationFactor: number;
+  /** The distinct factors of all partitions, ascending. Replicas that a reassignment is adding do not count. */
+  readonly replicationFactors?: readonly number[];
+}
+
 interface NamedPartition {
   readonly topic: string;
   readonly index: number;
@@ -179,8 +186,7 @@ export type ReadResult =
   | { readonly what: "controllers"; readonly controllers: readonly ControllerState[] }
   | ({
       readonly what: "topics";
-      /** `replicationFactor` is the number of replicas of partition 0. */
-      readonly topics: readonly (TopicState & { readonly replicationFactor: number })[];
+      readonly topics: readonly ListedTopic[];
     } & VisiblePage)
   | {
       readonly what: "topic";

@@ -36,6 +36,7 @@ import {
   readReplicasOfBroker,
   readScramCredentials,
 } from "./read-lists.ts";
+import { withReplicationFactors } from "./replication-factors.ts";
 import { type TopicVisibility, visibleTopics } from "./visible-topics.ts";
 
 const { DESCRIBE, DESCRIBE_CONFIGS } = Operation;
@@ -179,7 +180,7 @@ function finalizedFeatures(
 
 function* readTopics(
   view: MetadataView,
-  { page, prefix }: ReadOf<"topics">,
+  { page, prefix, includesFactors }: ReadOf<"topics">,
   visibility: TopicVisibility,
 ): Steps<ReadResult> {
   const { items, shown, next } = yield* visibleTopics(view, page, visibility, prefix);
@@ -187,7 +188,8 @@ function* readTopics(
     ...topic,
     replicationFactor: view.replicationFactor(topic.topicId),
   }));
-  return { what: "topics", topics, shown, next };
+  const result = { what: "topics", topics, shown, next } as const;
+  return includesFactors === true ? yield* withReplicationFactors(view, result) : result;
 }
 
 function* readTopic(

@@ -92,7 +92,7 @@ const WRITTEN: readonly Example[] = [
     body: { broker_epoch: 1, current_metadata_offset: 1 },
     status: 409,
   },
-  { operationId: "unregisterBroker", params: { broker_id: 103 }, status: 204 },
+  { operationId: "unregisterBroker", params: { broker_id: 103 }, status: 202 },
   {
     operationId: "createTopic",
     body: { topic_name: "orders", replicas_assignments: { 0: [101], 1: [102] } },

@@ -351,13 +351,16 @@ const heartbeat = route({
 });
 
 const unregister = route({
-  method: "DELETE",
-  path: BROKER,
+  method: "POST",
+  path: `${BROKER}:unregister`,
   operationId: "unregisterBroker",
   tag: "Brokers",
   summary: "Unregister a broker",
+  description: "Moves no replicas. To retire a broker, decommission and stop it first.",
   params: { broker_id: brokerId },
-  responses: { 204: { description: "Unregistered.", schema: null } },
+  responses: {
+    202: { description: "Unregistered.", schema: CLUSTER_SCHEMAS.KafkaBrokerUnregistration },
+  },
   permission: ALTER_CLUSTER,
   async handle(call) {
     const request = { brokerId: call.params.broker_id };
@@ -365,15 +368,15 @@ const unregister = route({
       idempotent: false,
     });
     requireNoError(response.errorCode, response.errorMessage);
-    return call.nothing();
+    return call.accepted({ cluster_id: call.clusterId, broker_id: request.brokerId });
   },
 });
 
 export const brokerRoutes: readonly Route[] = [
   list,
   register,
-  get,
   unregister,
+  get,
   heartbeat,
   listPartitions,
   listReplicas,

@@ -9,6 +9,7 @@ import { CLUSTER } from "../routing/cluster-path.ts";
 import { IF_MATCH } from "../routing/etags.ts";
 import {
   boolean,
+  booleanText,
   dictionary,
   fields,
   freeText,
@@ -60,6 +61,10 @@ const list = route({
     prefix: v.optional(
       v.pipe(text(249), v.description("Return only topics whose name begins with this text.")),
     ),
+    include_replication_factors: v.optional(
+      booleanText("Include replication_factors, which takes a read of every partition."),
+      "false",
+    ),
     ...pageQuery(1000),
     ...consistencyQuery,
   },
@@ -74,6 +79,7 @@ const list = route({
           what: "topics",
           page,
           prefix: call.query.prefix,
+          ...(call.query.include_replication_factors && { includesFactors: true }),
         });
         return { ...result, json };
       },

@@ -29,9 +29,17 @@ export function parseUrl(route: Route, context: GatewayContext): CheckedUrl {
   if (cached?.route === route) return cached;
   checkEncoding(url);
   const query = Object.freeze(readQuery(url, route.query));
-  const params = Object.freeze(readParams(context.req.param(), route.params));
+  const params = Object.freeze(readParams(paramsOf(route, context), route.params));
   const checked = { route, params, query };
   return url.length > MAX_CACHED_LENGTH ? checked : cache.set(url, checked);
+}
+
+/** The path parameters, without the custom method that follows the last one in `brokers/11:unregister`. */
+function paramsOf({ path }: Route, { req }: GatewayContext): Record<string, string> {
+  const params: Record<string, string> = req.param();
+  const [, name, method] = /\{(\w+)\}(:\w+)$/.exec(path) ?? [];
+  if (name === undefined || method === undefined) return params;
+  return { ...params, [name]: params[name]?.slice(0, -method.length) ?? "" };
 }
 
 /**

@@ -171,6 +171,7 @@ interface TopicFacts {
   readonly topicId: string | null;
   readonly partitionCount: number;
   readonly replicationFactor: number;
+  readonly replicationFactors?: readonly number[];
 }
 
 export function topicJson(links: Links, topic: TopicFacts) {
@@ -181,6 +182,7 @@ export function topicJson(links: Links, topic: TopicFacts) {
     topic_id: topic.topicId,
     is_internal: INTERNAL_TOPICS.includes(topic.name),
     replication_factor: topic.replicationFactor,
+    replication_factors: topic.replicationFactors,
     partitions_count: topic.partitionCount,
     partitions: links.related(steps, "partitions"),
     configs: links.related(steps, "configs"),

@@ -94,6 +94,10 @@ export class Call<P, Q, B> {
     return this.context.json(body, 201, { Location: location });
   }
 
+  accepted(body: object): Response {
+    return this.context.json(body, 202);
+  }
+
   nothing(): Response {
     return this.context.body(null, 204);
   }

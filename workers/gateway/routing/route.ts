@@ -174,7 +174,10 @@ function withIdempotencyKey({
 
 /** Returns the path in Hono's notation, and its alias without `/kafka` for clients of Confluent's standalone REST Proxy. */
 export function honoPaths({ path }: Pick<Route, "path">): string[] {
-  const own = path.replaceAll(/\{(\w+)\}/g, ":$1");
+  // A parameter of Hono is a whole segment, so it includes a custom method such as `:unregister`. `parseUrl` removes that.
+  const own = path.replaceAll(/\{(\w+)\}(:\w+)?/g, (_, name: string, method?: string) =>
+    method === undefined ? `:${name}` : `:${name}{[^/]+${method}}`,
+  );
   return own.startsWith("/kafka/v3/") ? [own, own.slice("/kafka".length)] : [own];
 }
 

@@ -192,6 +192,7 @@ export const CLUSTER_SCHEMAS = {
     incarnation_id: v.string(),
     log_dirs: v.array(v.string()),
   }),
+  KafkaBrokerUnregistration: v.strictObject({ cluster_id: v.string(), broker_id: int }),
   KafkaBrokerHeartbeat: item("KafkaBrokerHeartbeat", {
     is_caught_up: v.boolean(),
     is_fenced: v.boolean(),

@@ -7,7 +7,18 @@ const KafkaTopic = item("KafkaTopic", {
   topic_name: v.string(),
   topic_id: v.pipe(v.nullable(v.string()), v.description("A Kafka UUID; null with validate_only.")),
   is_internal: v.boolean(),
-  replication_factor: int,
+  replication_factor: v.pipe(
+    int,
+    v.description("The number of replicas of partition 0, as in Kafka's tools."),
+  ),
+  replication_factors: v.optional(
+    v.pipe(
+      ids,
+      v.description(
+        "The distinct factors of all partitions, ascending, without replicas that a reassignment is adding. Only with include_replication_factors.",
+      ),
+    ),
+  ),
   partitions_count: int,
   partitions: related,
   configs: related,

@@ -46,7 +46,7 @@ const CHANGES: readonly (readonly [method: string, path: string, body?: object])
     "/features:update",
     { data: [{ feature_name: "group.version", level: 0, upgrade_type: "SAFE_DOWNGRADE" }] },
   ],
-  ["DELETE", "/brokers/101"],
+  ["POST", "/brokers/101:unregister"],
 ];
 
 let live: Incident;

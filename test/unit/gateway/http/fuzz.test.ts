@@ -187,7 +187,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   word.map((name): Step => ["DELETE", `/topics/${encodeURIComponent(name)}`]),
   word.map((name): Step => ["GET", `/topics?page_token=${encodeURIComponent(name)}`]),
   word.map((name): Step => ["GET", `/topics/${encodeURIComponent(name)}/partitions`]),
-  brokerId.map((id): Step => ["DELETE", `/brokers/${id}`]),
+  brokerId.map((id): Step => ["POST", `/brokers/${id}:unregister`]),
   largeOffset.map((offset): Step => ["GET", `/log?offset=${offset}&max_records=2`]),
   largeOffset.map((offset): Step => ["GET", `/log/raw?offset=${offset}`]),
 );

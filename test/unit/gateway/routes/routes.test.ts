@@ -113,12 +113,12 @@ test("a broker is registered, unfenced, described, fenced and unregistered", asy
   });
   expect((await beat({ want_fence: true })).body.is_fenced).toBe(true);
   expect((await beat({ broker_epoch: broker_epoch + 1 })).body.error_code).toBe(40903);
-  expect((await gateway.ask("DELETE", "/brokers/101")).status).toBe(204);
+  expect((await gateway.ask("POST", "/brokers/101:unregister")).status).toBe(202);
   expect((await gateway.get("/brokers/101")).body).toEqual({
     error_code: 404,
     message: "Broker 101 cannot be found.",
   });
-  expect((await gateway.ask("DELETE", "/brokers/101")).status).toBe(404);
+  expect((await gateway.ask("POST", "/brokers/101:unregister")).status).toBe(404);
 });
 
 test("a second broker registration succeeds for the same incarnation and is refused for another", async () => {
