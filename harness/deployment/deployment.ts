@@ -10,7 +10,7 @@ import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { bundleWorker } from "../../tools/build/worker.ts";
 import { waitMs } from "../wait.ts";
 import { WORKER_OPTIONS } from "./miniflare-options.ts";
-import { USAGE_PATH, type Usage } from "./usage.ts";
+import { ABORT_PATH, USAGE_PATH, type Usage } from "./usage.ts";
 
 const ENTRY = fileURLToPath(new URL("./metered-worker.ts", import.meta.url));
 const POLL_MS = 20;
@@ -81,6 +81,11 @@ export async function deploy(options: DeploymentOptions) {
     },
     /** The usage since the previous call. */
     takeUsage: async () => (await (await fetch(url + USAGE_PATH)).json()) as Usage,
+    /** Restarts the object of a controller, as the platform does when it moves or updates the object. */
+    async abortObject(controllerId: number): Promise<void> {
+      const response = await fetch(`${url}${ABORT_PATH}?id=${controllerId}`);
+      if (!response.ok) throw new Error(`Controller ${controllerId} has no object.`);
+    },
     /** Fires the Cron Trigger. */
     async backUp(scheduledMs: number): Promise<void> {
       // Unlike fetch, this client waits for longer than five minutes.

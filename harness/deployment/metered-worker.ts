@@ -5,7 +5,7 @@ import worker, {
   ControllerObject as RealControllerObject,
   RegistryObject,
 } from "../../workers/index.ts";
-import { NO_USAGE, USAGE_PATH, type Usage } from "./usage.ts";
+import { ABORT_PATH, NO_USAGE, USAGE_PATH, type Usage } from "./usage.ts";
 
 export { RegistryObject };
 
@@ -13,6 +13,7 @@ let usage: Usage = { ...NO_USAGE };
 /** A cursor knows its rows only after they are read, so it is counted at the next statement. */
 let cursor: { readonly rowsRead: number; readonly rowsWritten: number } | null = null;
 let isStorageMetered = false;
+const objectNames = new Set<string>();
 
 /** Calls `count` after each call of these methods, on all instances. */
 function meter<T extends object>(
@@ -62,14 +63,33 @@ export class ControllerObject extends RealControllerObject {
     if (!isStorageMetered) meterStorage(ctx.storage);
     isStorageMetered = true;
     usage.starts += 1;
+    objectNames.add(ctx.id.name ?? "");
     super(ctx, env);
   }
+
+  abort(): void {
+    this.ctx.abort("restarted by a test");
+  }
+}
+
+async function abortObject(env: Env, controllerId: string | null): Promise<Response> {
+  const name = [...objectNames].findLast((each) => each.endsWith(`controller-${controllerId}`));
+  if (name === undefined) return new Response(null, { status: 404 });
+  const objects = env.CONTROLLER as unknown as DurableObjectNamespace<ControllerObject>;
+  // The call fails with the object.
+  await objects
+    .getByName(name)
+    .abort()
+    .catch(() => undefined);
+  return new Response(null, { status: 204 });
 }
 
 export default {
   scheduled: worker.scheduled,
   fetch(request, env, ctx) {
-    if (new URL(request.url).pathname !== USAGE_PATH) return worker.fetch(request, env, ctx);
+    const { pathname, searchParams } = new URL(request.url);
+    if (pathname === ABORT_PATH) return abortObject(env, searchParams.get("id"));
+    if (pathname !== USAGE_PATH) return worker.fetch(request, env, ctx);
     countCursor(null);
     const response = Response.json(usage);
     usage = { ...NO_USAGE };

@@ -24,3 +24,6 @@ export const NO_USAGE: Readonly<Usage> = {
 
 /** Returns the usage since the previous request to this path, without calling an object. */
 export const USAGE_PATH = "/usage";
+
+/** Aborts the object of the controller in the parameter `id`. */
+export const ABORT_PATH = "/abort";

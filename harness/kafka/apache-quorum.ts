@@ -16,6 +16,8 @@ interface ApacheQuorumOptions {
   readonly size?: number;
   /** The host of each controller in a test network; by default all run on 127.0.0.1. */
   readonly hosts?: readonly Host[];
+  /** The host in the addresses of the voters, without `hosts`; 127.0.0.1 by default. */
+  readonly advertisedHost?: string;
   readonly version?: string;
   /** The metadata.version of the new cluster, such as `4.0-IV3`; by default the newest of the release. */
   readonly releaseVersion?: string;
@@ -35,8 +37,8 @@ export class ApacheQuorum {
 
   constructor(options: ApacheQuorumOptions, ports: readonly number[]) {
     const clusterId = randomKafkaId();
-    const { hosts = [], properties } = options;
-    const addresses = ports.map((port, i) => `${hosts[i]?.name ?? "127.0.0.1"}:${port}`);
+    const { hosts = [], advertisedHost = "127.0.0.1", properties } = options;
+    const addresses = ports.map((port, i) => `${hosts[i]?.name ?? advertisedHost}:${port}`);
     const voters = addresses.map((address, i) => `${i + 1}@${address}:${randomKafkaId()}`);
     this.clusterId = clusterId;
     this.bootstrap = addresses.join(",");

@@ -23,6 +23,8 @@ interface BrokerOptions {
   readonly host?: Host;
   /** Its client port; by default a free one. It stays the same after restarts. */
   readonly port?: number;
+  /** Whether it keeps Kafka's defaults instead of the small ones below. */
+  readonly hasKafkaDefaults?: boolean;
   /** Properties that extend or override the defaults below. */
   readonly properties?: Readonly<Record<string, string>>;
   readonly formatArgs?: readonly string[];
@@ -101,7 +103,7 @@ function propertiesOf(options: BrokerOptions & { readonly port: number }): Recor
     "listener.security.protocol.map": "CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT",
     ...listenerProperties("PLAINTEXT", options.port, options.host),
     ...(options.rack !== undefined && { "broker.rack": options.rack }),
-    ...SMALL,
+    ...(!options.hasKafkaDefaults && SMALL),
     ...options.properties,
   };
 }

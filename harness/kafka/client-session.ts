@@ -53,6 +53,29 @@ interface CreateEvent {
   readonly endMs: number;
 }
 
+/** What the applications have felt of the messages of one period. */
+export interface Waits {
+  readonly sent: number;
+  /** The error of each failed send. */
+  readonly failedSends: readonly string[];
+  /** The longest time from a send to its result. */
+  readonly producerWaitMs: number;
+  /** The longest time from a send until the consumer had the message. */
+  readonly consumerWaitMs: number;
+}
+
+/** A producer and a consumer in a group, both with Kafka's defaults, which include acks=all. They end with the session. */
+export interface Traffic {
+  /**
+   * Reports on the messages since the previous call, up to the next one that is sent. Waits until each has failed or was
+   * acknowledged and consumed, and rejects if that takes five minutes.
+   */
+  takeWaits(): Promise<Waits>;
+  /** Reads the topic from its start, and returns the number of acknowledged messages that it lacks. */
+  countLost(): Promise<number>;
+}
+
+const TRAFFIC_TIMEOUT_MS = 300_000;
 const START_TIMEOUT_MS = 120_000;
 // Additional time for a response after the command's own timeout.
 const ANSWER_MARGIN_MS = 60_000;
@@ -188,6 +211,24 @@ export class ClientSession {
     },
   ): RunningJob<never, Produced> {
     return this.#process.startJob("produce", { topic, intervalMs: 5, ...options });
+  }
+
+  /** Sends a message every `intervalMs` to the partitions in turn, and consumes them. A session has at most one such load. */
+  async startTraffic(
+    topic: string,
+    options: { readonly partitions: number; readonly intervalMs: number },
+  ): Promise<Traffic> {
+    await this.ask("start-traffic", { topic, ...options }, TRAFFIC_TIMEOUT_MS);
+    const ask = (command: string) => this.ask(command, {}, TRAFFIC_TIMEOUT_MS);
+    return {
+      takeWaits: async () => ((await ask("take-waits")) as { waits: Waits }).waits,
+      countLost: async () => ((await ask("count-lost")) as { lost: number }).lost,
+    };
+  }
+
+  /** Moves the leadership of each partition to its preferred replica, if that is in sync. */
+  async electPreferredLeaders(): Promise<void> {
+    await this.ask("elect-preferred");
   }
 
   /** Sends a command without a method here and returns the fields of its response. */

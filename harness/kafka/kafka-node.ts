@@ -113,6 +113,15 @@ export class KafkaNode {
     return this.isAlive && this.#logSinceStart().includes(STARTED);
   }
 
+  /** Suspends the process with SIGSTOP. Its connections stay open. */
+  suspend(): void {
+    this.#child?.kill("SIGSTOP");
+  }
+
+  resume(): void {
+    this.#child?.kill("SIGCONT");
+  }
+
   /** Kills the process with SIGKILL and waits until it has exited. */
   async kill(): Promise<void> {
     if (this.isAlive) this.#child?.kill("SIGKILL");

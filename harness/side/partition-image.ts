@@ -13,6 +13,7 @@ import { type KafkaSide, leaderOf } from "./kafka-side.ts";
 const FETCH_VERSION = 17;
 const MAX_BYTES = 16 * 1024 * 1024;
 const RETRY_MS = 20;
+const FENCE = 1;
 const MOVED: ReadonlySet<number> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.FENCED_LEADER_EPOCH,
@@ -20,6 +21,12 @@ const MOVED: ReadonlySet<number> = new Set([
 ]);
 
 export class PartitionImage {
+  /** The id of the broker of each fencing so far, including those that end a controlled shutdown. */
+  readonly fencings: number[] = [];
+  /** The id of the broker of each registration so far. */
+  readonly registrations: number[] = [];
+  /** How often a partition has got another leader, or none. */
+  leaderChanges = 0;
   readonly #side: KafkaSide;
   readonly #partitions = new Map<string, PartitionAt>();
   #nextOffset = 0;
@@ -98,6 +105,10 @@ export class PartitionImage {
   }
 
   #apply(record: MetadataRecord): void {
+    if (record.type === "registerBroker") this.registrations.push(record.data.brokerId);
+    if (record.type === "brokerRegistrationChange" && record.data.fenced === FENCE)
+      this.fencings.push(record.data.brokerId);
+    if (record.type === "removeTopic") this.#removeTopic(record.data.topicId);
     if (record.type !== "partition" && record.type !== "partitionChange") return;
     const { topicId, partitionId: partitionIndex } = record.data;
     const key = `${topicId}-${partitionIndex}`;
@@ -109,7 +120,16 @@ export class PartitionImage {
         : before && partitionAfter(before, record.data);
     if (partition === undefined) throw new Error(`There is no partition ${key}`);
     if (partition.leader === NO_LEADER) this.#leaderless += 1;
+    if (before !== undefined && before.leader !== partition.leader) this.leaderChanges += 1;
     this.#partitions.set(key, { topicId, partitionIndex, partition });
+  }
+
+  #removeTopic(removedId: string): void {
+    for (const [key, { topicId, partition }] of this.#partitions) {
+      if (topicId !== removedId) continue;
+      if (partition.leader === NO_LEADER) this.#leaderless -= 1;
+      this.#partitions.delete(key);
+    }
   }
 }
 

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.ExecutionException;
@@ -27,6 +28,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
@@ -34,7 +36,9 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -47,6 +51,7 @@ public final class Session {
     private final Map<Long, Thread> jobs = new ConcurrentHashMap<>();
     private Admin brokerAdmin;
     private Admin controllerAdmin;
+    private volatile Traffic traffic;
 
     private Session(String brokers, String controllers) {
         this.brokers = brokers;
@@ -107,6 +112,10 @@ public final class Session {
             case "produce" -> produce(command, answer);
             case "consume" -> consume(command, answer);
             case "transact" -> transact(command, answer);
+            case "elect-preferred" -> admin(command).electLeaders(ElectionType.PREFERRED, null).partitions().get();
+            case "start-traffic" -> traffic = new Traffic(brokers, command).start();
+            case "take-waits" -> traffic.takeWaits(answer.putObject("waits"));
+            case "count-lost" -> answer.put("lost", traffic.countLost());
             case "stop" -> {
                 synchronized (jobs) {
                     Thread job = jobs.get(command.get("job").asLong());
@@ -355,5 +364,128 @@ public final class Session {
             OUT.println(line);
             OUT.flush();
         }
+    }
+}
+
+/** A producer and a consumer with Kafka's defaults, and the times of each message. The value of a message is its index. */
+final class Traffic {
+    private record Message(long sentMs, CompletableFuture<Result> result, CompletableFuture<Long> consumedMs) {}
+
+    /** The error is null for an acknowledgement. */
+    private record Result(long atMs, Exception error) {}
+
+    private final String brokers;
+    private final String topic;
+    private final int partitions;
+    private final long intervalMs;
+    private final Map<Integer, Message> messages = new ConcurrentHashMap<>();
+    private final CompletableFuture<Void> crash = new CompletableFuture<>();
+    private final CompletableFuture<Void> assigned = new CompletableFuture<>();
+    private int reported;
+
+    Traffic(String brokers, JsonNode command) {
+        this.brokers = brokers;
+        topic = command.get("topic").asText();
+        partitions = command.get("partitions").asInt();
+        intervalMs = command.get("intervalMs").asLong();
+    }
+
+    Traffic start() throws Exception {
+        Executors.newSingleThreadExecutor().execute(reportingCrash(this::consume));
+        // Brokers create the logs of the topic before those of the group. Earlier messages would only be retried.
+        await(assigned);
+        var producer = new KafkaProducer<>(
+            Map.<String, Object>of("bootstrap.servers", brokers), new StringSerializer(), new StringSerializer());
+        Executors.newSingleThreadScheduledExecutor()
+            .scheduleWithFixedDelay(reportingCrash(() -> send(producer)), 0, intervalMs, TimeUnit.MILLISECONDS);
+        return this;
+    }
+
+    synchronized void takeWaits(ObjectNode waits) throws Exception {
+        int end = messages.size() + 1;
+        while (messages.size() < end) {
+            Thread.sleep(intervalMs);
+        }
+        ArrayNode failedSends = waits.put("sent", end - reported).putArray("failedSends");
+        long producerWaitMs = 0;
+        long consumerWaitMs = 0;
+        for (; reported < end; reported++) {
+            Message message = messages.get(reported);
+            Result result = await(message.result());
+            producerWaitMs = Math.max(producerWaitMs, result.atMs() - message.sentMs());
+            if (result.error() == null) {
+                consumerWaitMs = Math.max(consumerWaitMs, await(message.consumedMs()) - message.sentMs());
+            } else {
+                failedSends.add(result.error().toString());
+            }
+        }
+        waits.put("producerWaitMs", producerWaitMs).put("consumerWaitMs", consumerWaitMs);
+    }
+
+    int countLost() {
+        var missing = new TreeSet<Integer>();
+        messages.forEach((index, message) -> {
+            if (message.result().isDone() && message.result().join().error() == null) {
+                missing.add(index);
+            }
+        });
+        var all = IntStream.range(0, partitions).mapToObj(index -> new TopicPartition(topic, index)).toList();
+        try (var consumer = consumer(Map.of())) {
+            consumer.assign(all);
+            var endOffsets = consumer.endOffsets(all);
+            while (all.stream().anyMatch(partition -> consumer.position(partition) < endOffsets.get(partition))) {
+                consumer.poll(Duration.ofMillis(200)).forEach(record -> missing.remove(Integer.valueOf(record.value())));
+            }
+        }
+        return missing.size();
+    }
+
+    private void send(KafkaProducer<String, String> producer) {
+        int index = messages.size();
+        var message = new Message(nowMs(), new CompletableFuture<>(), new CompletableFuture<>());
+        messages.put(index, message);
+        producer.send(
+            new ProducerRecord<>(topic, index % partitions, null, String.valueOf(index)),
+            (metadata, error) -> message.result().complete(new Result(nowMs(), error)));
+    }
+
+    private void consume() {
+        var consumer = consumer(Map.of("group.id", topic));
+        consumer.subscribe(List.of(topic));
+        while (true) {
+            for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(100))) {
+                messages.get(Integer.valueOf(record.value())).consumedMs().complete(nowMs());
+            }
+            if (!assigned.isDone() && consumer.assignment().size() == partitions) {
+                assigned.complete(null);
+            }
+        }
+    }
+
+    private KafkaConsumer<String, String> consumer(Map<String, Object> own) {
+        Map<String, Object> config = new HashMap<>(own);
+        config.put("bootstrap.servers", brokers);
+        config.put("auto.offset.reset", "earliest");
+        return new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
+    }
+
+    private Runnable reportingCrash(Runnable work) {
+        return () -> {
+            try {
+                work.run();
+            } catch (RuntimeException error) {
+                crash.completeExceptionally(error);
+            }
+        };
+    }
+
+    /** Throws if a client has crashed. */
+    private <T> T await(CompletableFuture<T> future) throws Exception {
+        CompletableFuture.anyOf(crash, future).get();
+        return future.get();
+    }
+
+    private static long nowMs() {
+        return System.nanoTime() / 1_000_000;
     }
 }
