@@ -2,8 +2,9 @@
 
 import { setTimeout as wait } from "node:timers/promises";
 import type { Command } from "commander";
-import { startBridge, TOKEN_ADVICE, warnOfPermissions } from "../../host/bridge/bridge.ts";
+import { startBridge, warnOfPermissions } from "../../host/bridge/bridge.ts";
 import { bootstrapEndpointsOf, endpointsOf } from "../../host/bridge/endpoints.ts";
+import { TOKEN_ADVICE } from "../../host/bridge/link.ts";
 import { VoterFollower } from "../../host/bridge/voter-follower.ts";
 import { checkPortsFree } from "../../host/network/ports.ts";
 import { describeBroker } from "../../host/output/broker-properties.ts";

@@ -21,7 +21,7 @@ export class BridgePorts {
   #voterPorts: ReadonlyMap<number, number> = new Map();
   #turn = 0;
 
-  /** `forward` gets each new connection, which is paused. */
+  /** `forward` gets each new connection. */
   constructor(forward: (controllerId: number, socket: Socket) => void) {
     this.#forward = forward;
   }
@@ -57,7 +57,7 @@ export class BridgePorts {
 
   #listen(port: number): Promise<void> {
     const sockets = new Map<Socket, number>();
-    const server = createServer({ pauseOnConnect: true, noDelay: true }, (socket) => {
+    const server = createServer({ noDelay: true }, (socket) => {
       const controllerId = this.#controllerAt(port);
       sockets.set(socket, controllerId);
       socket.once("close", () => sockets.delete(socket));

@@ -1,22 +1,42 @@
-/** Detects dead WebSocket links, which report no error. */
+// Detects a WebSocket whose network path or controller is lost. Neither causes an error, and a broker would wait 30 s for its response.
 
 import type { WebSocket } from "ws";
 
-/** Below the idle timeouts of common proxies. */
-export const PING_MS = 20_000;
+/** The silence after which the bridge asks for a sign of life. Longer than a fetch waits for records. */
+export const PROBE_AFTER_MS = 2000;
+/** The silence after which the connection counts as lost. */
+export const MAX_SILENCE_MS = 5000;
+const CHECK_MS = 500;
 
-/** Pings the remote end, and terminates the connection when a ping gets no pong until the next one is due. */
-export function keepAlive(remote: WebSocket): void {
-  let isAlive = true;
+interface KeepAliveOptions {
+  /** All bytes that have arrived from the network, including those of an incomplete message. */
+  receivedBytes(): number;
+  /** Whether a request waits for its response. */
+  isWaiting(): boolean;
+  /** Called before the connection is terminated. */
+  onLost(): void;
+}
+
+/**
+ * Terminates the connection after `MAX_SILENCE_MS` without a byte. An idle connection gets pings, which cost nothing on Cloudflare
+ * because the platform answers them. While a request waits, it gets an empty message instead, which only the controller answers.
+ */
+export function keepAlive(remote: WebSocket, options: KeepAliveOptions): void {
+  let receivedBytes = options.receivedBytes();
+  // Counted in checks, so that a pause of this process is no silence of the other side.
+  let silentMs = 0;
   const timer = setInterval(() => {
-    // A connection that is paused for backpressure receives no pongs.
-    if (remote.isPaused) return;
-    if (!isAlive) remote.terminate();
-    isAlive = false;
-    remote.ping();
-  }, PING_MS);
-  remote.on("pong", () => {
-    isAlive = true;
-  });
+    // A connection that is paused for backpressure receives nothing.
+    const isSilent = options.receivedBytes() === receivedBytes && !remote.isPaused;
+    receivedBytes = options.receivedBytes();
+    silentMs = isSilent ? silentMs + CHECK_MS : 0;
+    if (silentMs === PROBE_AFTER_MS) {
+      if (options.isWaiting()) remote.send(new Uint8Array(0));
+      else remote.ping();
+    } else if (silentMs === MAX_SILENCE_MS) {
+      options.onLost();
+      remote.terminate();
+    }
+  }, CHECK_MS);
   remote.once("close", () => clearInterval(timer));
 }

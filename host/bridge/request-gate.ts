@@ -40,6 +40,11 @@ export class RequestGate extends Writable {
     this.#send = send;
   }
 
+  /** Whether a complete request has been passed on, and its response is not complete. */
+  get isInFlight(): boolean {
+    return this.#isInFlight;
+  }
+
   override _write(bytes: Uint8Array, _encoding: string, done: () => void): void {
     this.#forward(bytes, done);
   }

@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { clusterPath } from "../../src/client/http/cluster-path.ts";
 import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/quorum/administrator.ts";
-import { describeBroker } from "../output/broker-properties.ts";
+import { describeBroker, TIMEOUT_ADVICE } from "../output/broker-properties.ts";
 import { printable } from "../output/table.ts";
 import { DEMO_DATA } from "./demo/demo.ts";
 
@@ -45,7 +45,9 @@ export function describeQuorum(summary: Summary, isDemo = false): string[] {
       : "The HTTP API requires no access token: it is reachable from this machine only.",
     ...(summary.isLaunched ? [OPEN_VOTERS] : []),
     "",
-    ...(isDemo ? describeDemo(summary) : describeBroker(clusterId, endpoints)),
+    ...(isDemo
+      ? describeDemo(summary)
+      : [...describeBroker(clusterId, endpoints), "", ...TIMEOUT_ADVICE]),
     "",
     "Try:",
     "",

@@ -75,6 +75,7 @@ export class QuorumNode implements OpenNode {
   readonly #metrics: ControllerMetrics;
   readonly #budget: WorkBudget;
   readonly #memory: MemoryBudget;
+  readonly #observerPartBytes: NodeOptions["observerPartBytes"];
   readonly #outbox = new NodeOutbox();
   readonly #events = new EventLog();
   readonly #origin = new QuorumOrigin();
@@ -110,6 +111,7 @@ export class QuorumNode implements OpenNode {
     });
     this.#budget = new WorkBudget(workBudget);
     this.#memory = new MemoryBudget(this.#config.clientBufferBytes, options.isolateMemory);
+    this.#observerPartBytes = options.observerPartBytes;
     this.#metrics = new ControllerMetrics(nowMs);
     this.#connections = new NodeConnections({
       outbox: this.#outbox,
@@ -324,6 +326,7 @@ export class QuorumNode implements OpenNode {
         metrics: this.#metrics,
         budget: this.#budget,
         memory: this.#memory,
+        observerPartBytes: this.#observerPartBytes,
         events: this.#events,
         faults: this.#faults,
         origin: this.#origin,

@@ -54,6 +54,8 @@ export interface BuildOptions {
   readonly metrics: ControllerMetrics;
   readonly budget: WorkBudget;
   readonly memory: MemoryBudget;
+  /** See `NodeOptions`. */
+  readonly observerPartBytes?: (() => number) | undefined;
   readonly events: EventLog;
   readonly faults: Faults;
   readonly peerMessages: PeerMessages;
@@ -149,11 +151,12 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
 }
 
 /** What Raft needs to know from the connections to other controllers. */
-function peerFacts({ peerMessages, clones, isReplaced }: BuildOptions) {
+function peerFacts({ peerMessages, clones, isReplaced, observerPartBytes }: BuildOptions) {
   return {
     isApache: (id: number): boolean => peerMessages.apachePeers.has(id),
     hasMoved: (): boolean => clones.hasMoved,
     isReplaced,
+    observerPartBytes,
   };
 }
 

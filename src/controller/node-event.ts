@@ -42,8 +42,16 @@ export type NodeEvent =
   | ({ kind: "connected"; connectionId: number } & ConnectionSource)
   /** Bytes of a connection, in pieces of any size. The node may keep the array. */
   | { kind: "bytes"; connectionId: number; bytes: Uint8Array }
-  /** The client has closed the connection, or the host because of `limit`. Its last event; not sent after a `close` effect. */
-  | { kind: "disconnected"; connectionId: number; limit?: LimitName | undefined }
+  /**
+   * The last event of a connection; not sent after a `close` effect. With `limit` the host has closed it. With `isEndedByClient`
+   * the host or a bridge has seen the client close its socket. Without both, the cause is unknown.
+   */
+  | {
+      kind: "disconnected";
+      connectionId: number;
+      limit?: LimitName | undefined;
+      isEndedByClient?: boolean;
+    }
   /**
    * A request of a peer controller: a Kafka request without its length prefix, or a ConfirmLeader request
    * (`confirm-leader.ts`).
@@ -168,6 +176,11 @@ export interface NodeOptions {
   workBudget?: number | undefined;
   /** Absent unless the controller shares a limited memory with other controllers. */
   isolateMemory?: IsolateMemory | undefined;
+  /**
+   * The bytes of the log or of a snapshot that one response to an observer should have at most. The host lowers the value as its
+   * memory for unsent responses fills, so that brokers that fetch together do not evict each other. No limit if absent.
+   */
+  observerPartBytes?: (() => number) | undefined;
   /** The counters that the node increments. The host passes the same object to each start. */
   faultCounts?: FaultCounts | undefined;
   /** The damage that has ended the previous node on this database. This one repairs it. */

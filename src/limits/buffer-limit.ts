@@ -16,14 +16,26 @@ export class BufferLimit<T extends Buffering> {
   /** In the order in which the clients began to occupy memory. */
   readonly #counted = new Map<T, number>();
   #bytes = 0;
+  #allowedBytes: number;
 
   /** A number is a fixed limit in bytes. */
   constructor(share: MemoryShare | number) {
     this.#share = typeof share === "number" ? { maxBytes: share } : share;
+    this.#allowedBytes = this.#share.maxBytes;
   }
 
   get maxBytes(): number {
     return this.#share.maxBytes;
+  }
+
+  /** The limit as of the last `settle`. Below `maxBytes` while other controllers use the same share. */
+  get allowedBytes(): number {
+    return this.#allowedBytes;
+  }
+
+  /** The clients that had more than `UNCOUNTED_BYTES` when they were last counted. */
+  get clients(): Iterable<T> {
+    return this.#counted.keys();
   }
 
   /**
@@ -45,6 +57,7 @@ export class BufferLimit<T extends Buffering> {
     for (const client of this.#counted.keys()) this.#count(client, client.bufferedBytes);
     const { maxBytes } = this.#share;
     const allowedBytes = this.#share.allowedBytes?.(this.#bytes) ?? maxBytes;
+    this.#allowedBytes = allowedBytes;
     const evicted: T[] = [];
     for (const oldest of this.#counted.keys()) {
       const isOnlyClient = this.#counted.size === 1 && allowedBytes === maxBytes;

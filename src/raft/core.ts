@@ -61,6 +61,8 @@ export interface ReplicaOptions {
   readonly isApache?: (id: number) => boolean;
   /** Whether this quorum has stopped working, and a recovery has created another one that has had a leader. */
   readonly isReplaced?: (nowMs: number) => boolean;
+  /** The bytes that the host can buffer for one more response to an observer. No limit by default. */
+  readonly observerPartBytes?: (() => number) | undefined;
   readonly elections: ElectionStore;
   readonly prng: Prng;
   readonly nowMs: number;
@@ -108,6 +110,7 @@ export class Core {
   readonly clock: ReplicaClock;
   readonly isReplaced: (nowMs: number) => boolean;
   readonly isApache: (id: number) => boolean;
+  readonly observerPartBytes: () => number;
   readonly prng: Prng;
   readonly timing: RaftTiming;
   readonly timeouts: AdaptiveTimeouts;
@@ -161,6 +164,7 @@ export class Core {
     this.clock = options.clock ?? RIGHT_CLOCK;
     this.isReplaced = options.isReplaced ?? (() => false);
     this.isApache = options.isApache ?? (() => false);
+    this.observerPartBytes = options.observerPartBytes ?? (() => Number.POSITIVE_INFINITY);
     this.prng = options.prng;
     this.timing = options.timing;
     this.timeouts = new AdaptiveTimeouts(options.timing);

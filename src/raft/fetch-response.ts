@@ -11,7 +11,17 @@ const FIRST_VERSION_WITH_ENDPOINTS = 17;
 /** When this much of the log was read in one event, further fetches wait for the next one. Also the limit of one response. */
 export const MAX_BYTES_PER_EVENT = 512 * 1024;
 
+/** A transfer must make progress, so no limit of the leader makes a part of the log or of a snapshot smaller than this. */
+export const MIN_PART_BYTES = 16_384;
+
 export const NO_RECORDS = new Uint8Array(0);
+
+/** Lowers the size of a response to an observer while the responses to others are still unsent. Voters have memory of their own. */
+export function partBytes(core: Core, maxBytes: number, isVoter: boolean): number {
+  return isVoter
+    ? maxBytes
+    : Math.min(maxBytes, Math.max(core.observerPartBytes(), MIN_PART_BYTES));
+}
 
 /** NONE if this replica leads in the epoch of a request. */
 export function leaderError(core: Core, fetchEpoch: number): number {

@@ -5,12 +5,9 @@ import { METADATA_TOPIC } from "../base/metadata-topic.ts";
 import type { ResponseInit } from "../protocol/apis.ts";
 import type { FetchSnapshotRequest } from "../protocol/messages/quorum/fetch-snapshot.ts";
 import { type Core, FIRST_VERSION_WITH_NODE_ENDPOINTS } from "./core.ts";
-import { leaderError, MAX_BYTES_PER_EVENT } from "./fetch-response.ts";
+import { leaderError, MAX_BYTES_PER_EVENT, MIN_PART_BYTES, partBytes } from "./fetch-response.ts";
 
 type Partition = FetchSnapshotRequest["topics"][number]["partitions"][number];
-
-/** A response must contain bytes, so it gets this many even if the event has read its share. */
-const MIN_BYTES = 16_384;
 
 /** Responds with a part of a snapshot, which may be shorter than requested. */
 export function onFetchSnapshot(
@@ -62,11 +59,11 @@ function readPart(core: Core, { replicaId, maxBytes }: FetchSnapshotRequest, par
     if (progress !== undefined) progress.lastFetchMs = core.nowMs;
     if (core.voters.has(replica)) role.progressMs = core.nowMs;
   }
-  const allowedBytes = Math.max(MAX_BYTES_PER_EVENT - core.fetchedBytes, MIN_BYTES);
+  const allowedBytes = Math.max(MAX_BYTES_PER_EVENT - core.fetchedBytes, MIN_PART_BYTES);
   const bytes = core.snapshots.read(
     snapshot,
     Number(position),
-    Math.min(Math.max(maxBytes, 1), allowedBytes),
+    Math.min(Math.max(maxBytes, 1), partBytes(core, allowedBytes, core.voters.has(replica))),
   );
   core.fetchedBytes += bytes.length;
   core.snapshots.onRead(snapshot, core.nowMs);

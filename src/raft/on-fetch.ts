@@ -12,6 +12,7 @@ import {
   leaderResponse,
   MAX_BYTES_PER_EVENT,
   NO_RECORDS,
+  partBytes,
   partitionError,
 } from "./fetch-response.ts";
 import { advanceHighWatermark } from "./leading.ts";
@@ -307,7 +308,10 @@ function awaitShare(
 /** Counts what the log has loaded, which can be more than it returns. */
 function readCounted(core: Core, fetch: PendingFetch, endOffset: number, isVoter: boolean) {
   const { loadedBytes = 0 } = core.log;
-  const records = core.log.read(fetch.fetchOffset, fetch.maxBytes, endOffset);
+  // `mustWithhold` relies on a broker with an empty log getting all of a short log at once.
+  const maxBytes =
+    fetch.fetchOffset === 0 ? fetch.maxBytes : partBytes(core, fetch.maxBytes, isVoter);
+  const records = core.log.read(fetch.fetchOffset, maxBytes, endOffset);
   const readBytes = Math.max(records.length, (core.log.loadedBytes ?? 0) - loadedBytes);
   core.fetchedBytes += readBytes;
   if (isVoter) core.voterFetchedBytes += readBytes;

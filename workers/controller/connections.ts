@@ -42,6 +42,13 @@ class Entry {
 type Limits = Pick<ControllerConfig, "clientBufferBytes" | "connections">;
 type OnEvicted = (connectionId: number, limit: LimitName) => void;
 
+/** Large parts fill at most this much of the memory for unsent responses. The rest is for the smallest parts and other responses. */
+const SHARE_OF_PARTS = 1 / 2;
+/** One part takes this much of what is left of that. */
+const SHARE_OF_ONE_PART = 1 / 8;
+/** A broker gives up a fetch after 2 s. Older unsent bytes do not slow down other clients: they are the first to be evicted. */
+const STALLED_AFTER_MS = 5000;
+
 /** A bounded table of open connections. */
 export class Connections {
   readonly #entries = new Map<number, Entry>();
@@ -152,6 +159,14 @@ export class Connections {
     if (bufferedBytes <= UNCOUNTED_BYTES) unsent.remove(entry);
     entry.connection.write(bytes);
     for (const slow of unsent.update(entry)) this.#evict(slow, "unsent-bytes");
+  }
+
+  /** Implements `NodeOptions.observerPartBytes`. */
+  partBytes(nowMs: number): number {
+    let freeBytes = this.#unsent.allowedBytes * SHARE_OF_PARTS;
+    for (const { lastResponseAt, bufferedBytes } of this.#unsent.clients)
+      if (nowMs - lastResponseAt < STALLED_AFTER_MS) freeBytes -= bufferedBytes;
+    return Math.max(Math.floor(freeBytes * SHARE_OF_ONE_PART), 0);
   }
 
   /** To be called after each batch of events. Frees memory that other controllers of the isolate need. */

@@ -11,7 +11,7 @@ import { type ConnectionHeader, readStreamHeader } from "../bindings/stream-head
 import { firstBuffer, nextBuffer } from "../transport/read-buffer.ts";
 import type { Connection } from "./connections.ts";
 import { errorText } from "./log.ts";
-import { WebSocketConnection } from "./websocket-connection.ts";
+import { CLIENT_ENDED_CODE, WebSocketConnection } from "./websocket-connection.ts";
 
 const CLOSE_TIMEOUT_MS = 10_000;
 /** Messages that can be on their way when the controller closes a WebSocket. */
@@ -34,7 +34,8 @@ export interface ConnectionHandler {
   opened(connection: Connection, source: ConnectionSource): number;
   /** Resolves when the connection may be read again. */
   received(connectionId: number, bytes: Uint8Array): Promise<void>;
-  closed(connectionId: number): void;
+  /** See the event `disconnected`. */
+  closed(connectionId: number, isEndedByClient?: boolean): void;
 }
 
 /** Serves one TCP connection until it ends. */
@@ -85,6 +86,7 @@ export function serveWebSocket(request: Request, handler: ConnectionHandler): Re
     const { length } = bytes;
     const excess = connection.limits.onMessage(length);
     if (excess !== null) connection.abort(excess);
+    else if (length === 0) connection.answerProbe();
     else void handler.received(connectionId, bytes).then(() => connection.limits.onHandled(length));
   };
   let lateMessages = 0;
@@ -100,7 +102,9 @@ export function serveWebSocket(request: Request, handler: ConnectionHandler): Re
       connection.close("binary messages only", UNSUPPORTED_DATA);
     if (connection.isClosed) onEnd();
   });
-  server.addEventListener("close", onEnd);
+  server.addEventListener("close", ({ code }) =>
+    handler.closed(connectionId, code === CLIENT_ENDED_CODE),
+  );
   server.addEventListener("error", onEnd);
   return new Response(null, { status: 101, webSocket: client });
 }

@@ -142,6 +142,7 @@ export class Runtime implements ConnectionHandler {
       nowMs,
       properties,
       isolateMemory,
+      observerPartBytes: () => this.#connections.partBytes(this.#lastNowMs),
       faultCounts: this.#faults.counts,
       damage: this.#faults.takeDamage(),
       isStorageComplete: runtimeOptions.isStorageComplete,
@@ -228,11 +229,11 @@ export class Runtime implements ConnectionHandler {
     return promise;
   }
 
-  closed(connectionId: number): void {
+  closed(connectionId: number, isEndedByClient = false): void {
     const connection = this.#connections.remove(connectionId);
     if (connection === null) return;
     connection.close("closed by the client");
-    this.#enqueue({ kind: "disconnected", connectionId });
+    this.#enqueue({ kind: "disconnected", connectionId, isEndedByClient });
   }
 
   #log(event: string, fields: Parameters<typeof logLine>[1]): void {

@@ -12,6 +12,11 @@ export const ECHO_HEADER = "Quorate-Echo";
 /** A client with this header, with any value, also gets the text `VOTERS_CHANGED`. It must not echo that one. */
 export const VOTERS_HEADER = "Quorate-Voters";
 export const VOTERS_CHANGED = "voters-changed";
+/**
+ * The close code by which a bridge reports that its client has ended the TCP connection and opened no other. Any other end of a
+ * WebSocket says nothing about the client. RFC 6455 leaves the codes from 4000 on to applications.
+ */
+export const CLIENT_ENDED_CODE = 4000;
 
 const NORMAL_CLOSURE = 1000;
 const POLICY_VIOLATION = 1008;
@@ -48,7 +53,16 @@ export class WebSocketConnection implements Connection {
     this.#send(bytes);
     this.#unsentBytes += bytes.length;
     this.#bytesWithoutReceipt += bytes.length;
-    if (!this.#canEcho || this.#bytesWithoutReceipt <= UNCOUNTED_BYTES) return;
+    if (this.#bytesWithoutReceipt > UNCOUNTED_BYTES) this.#sendReceipt();
+  }
+
+  /** Answers an empty message, by which a bridge checks that the controller runs. A text that is still on its way is answer enough. */
+  answerProbe(): void {
+    if (this.#receipts.length === 0) this.#sendReceipt();
+  }
+
+  #sendReceipt(): void {
+    if (!this.#canEcho) return;
     const text = crypto.randomUUID();
     this.#receipts.push({ text, bytes: this.#bytesWithoutReceipt });
     this.#bytesWithoutReceipt = 0;

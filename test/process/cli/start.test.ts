@@ -41,6 +41,7 @@ test("quorate start opens the existing cluster", async () => {
   expect(printed).toContain("Opened the existing cluster.");
   const bootstrap = [0, 1, 2].map((index) => `127.0.0.1:${options.kafkaPort + index}`).join(",");
   expect(printed).toContain(`controller.quorum.bootstrap.servers=${bootstrap}\n`);
+  expect(printed).toContain("shorten the wait:\n\n  controller.socket.timeout.ms=3000\n");
   expect(printed).toContain("The HTTP API requires no access token");
   // The id of this cluster is too long for a URL.
   expect(printed).toContain(`curl ${quorum.baseUrl}/kafka/v3/clusters/~/brokers`);

@@ -1,12 +1,15 @@
 // `quorate bridge` forwards TCP connections over WebSockets, and closes both sides together.
 
+import { on, once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { WebSocket } from "ws";
 import { type Bridge, startBridge } from "../../../host/bridge/bridge.ts";
 import { freePorts } from "../../../host/network/ports.ts";
 import { type SingleProcess, startSingleProcess } from "../../../host/workerd/single-process.ts";
+import { ECHO_HEADER } from "../../../workers/controller/websocket-connection.ts";
 import { call, EchoClient, eventually, frameOf } from "./echo-client.ts";
 import { workerSource } from "./echo-source.ts";
 
@@ -89,3 +92,40 @@ test("quorate bridge prints one line when a controller becomes unreachable, and 
   expect(lines[1]).toBe("controller 1 is reachable again");
   client.socket.destroy();
 });
+
+test("a controller learns that a client has ended its connection only from the report of the bridge", async () => {
+  const readEnds = () => call<boolean[]>(controller.baseUrl, 1, { kind: "ends" });
+  const stats = () => call<{ connections: number }>(controller.baseUrl, 1, { kind: "stats" });
+  const untilClosed = () => eventually(stats, ({ connections }) => connections === 0);
+  await untilClosed();
+  const { length } = await readEnds();
+  (await openWebSocket()).close(1000);
+  (await openWebSocket()).terminate();
+  await untilClosed();
+  const client = await EchoClient.open(ports[0]!);
+  client.socket.write(frameOf("hello"));
+  await client.texts(1);
+  client.socket.destroy();
+  await untilClosed();
+  expect((await readEnds()).slice(length)).toEqual([false, false, true]);
+});
+
+test("a controller answers empty messages with one text at a time", async () => {
+  const socket = await openWebSocket();
+  const messages = on(socket, "message");
+  for (let round = 0; round < 2; round++) {
+    for (const bytes of [Buffer.alloc(0), Buffer.alloc(0), frameOf("hello")]) socket.send(bytes);
+    const [text, isBinary] = (await messages.next()).value;
+    expect(isBinary).toBe(false);
+    expect((await messages.next()).value).toEqual([frameOf("hello"), true]);
+    socket.send(String(text));
+  }
+  socket.close();
+});
+
+async function openWebSocket(): Promise<WebSocket> {
+  const headers = { [ECHO_HEADER]: "true" };
+  const socket = new WebSocket(`${controller.baseUrl}/controllers/1/kafka`, { headers });
+  await once(socket, "open");
+  return socket;
+}

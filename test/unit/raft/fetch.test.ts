@@ -387,6 +387,20 @@ test("FetchSnapshot responds SNAPSHOT_NOT_FOUND with a snapshot id that brokers 
   );
 });
 
+test("a host without room for responses shortens those to brokers, but not those to voters or to a broker with an empty log", () => {
+  const lone = leading();
+  for (let i = 0; i < 400; i++) lone.append(1);
+  const batchCount = (id: number, offset: number) =>
+    brief(fetch(lone, 17, { id, offset, maxWaitMs: 0 }))?.batches.length;
+  fetch(lone, 17, { id: 2, offset: lone.log.endOffset });
+  expect(batchCount(BROKER, 3)).toBe(400);
+  lone.observerPartBytes = 0;
+  expect(batchCount(BROKER, 3)).toBe(Math.floor(16_384 / lone.log.read(3, 1, 4).length));
+  expect(batchCount(3, 3)).toBe(400);
+  // The first response to a broker with an empty log only names the leader.
+  expect([batchCount(BROKER, 0), batchCount(BROKER, 0)]).toEqual([0, 401]);
+});
+
 test("the header of every batch contains the leader's epoch", () => {
   const lone = leading();
   lone.append(9);

@@ -75,6 +75,7 @@ export class LoneReplica {
   nowMs = 1_000_000;
   /** The voters that count as Apache controllers. */
   readonly apacheIds = new Set<number>();
+  observerPartBytes = Number.POSITIVE_INFINITY;
   readonly #id: number;
   #sent: Send[] = [];
   #confirmLeaderCalls: ConfirmLeaderCall[] = [];
@@ -119,6 +120,7 @@ export class LoneReplica {
       timing: DEFAULT_TIMING,
       kraftVersionRange: { min: 0, max: 1 },
       isApache: (id) => this.apacheIds.has(id),
+      observerPartBytes: () => this.observerPartBytes,
     });
   }
 

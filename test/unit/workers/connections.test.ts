@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { controllerConfig } from "../../../src/controller/quorum/controller-config.ts";
 import { ConnectionLimit, ConnectionRank } from "../../../src/limits/connection-limit.ts";
 import { CONNECTIONS } from "../../../src/limits/limits.ts";
+import { MAX_BYTES_PER_EVENT, MIN_PART_BYTES } from "../../../src/raft/fetch-response.ts";
 import { type Connection, Connections } from "../../../workers/controller/connections.ts";
 
 const MIB = 1024 * 1024;
@@ -160,4 +161,20 @@ test.each([
     table.add(new Unread(), "a", rank),
   );
   expect(evicted).toEqual(ids.slice(2).map((id) => [id, limit]));
+});
+
+test("300 brokers that each have an unsent part of a snapshot do not evict each other", () => {
+  const { table, evicted } = tableOf();
+  const sizes = Array.from({ length: 300 }, () => {
+    const size = Math.min(Math.max(table.partBytes(1), MIN_PART_BYTES), MAX_BYTES_PER_EVENT);
+    table.write(table.add(new Unread(), null), new Uint8Array(size), 1);
+    return size;
+  });
+  expect([sizes[0], sizes.at(-1), evicted]).toEqual([MAX_BYTES_PER_EVENT, MIN_PART_BYTES, []]);
+});
+
+test("a client that has stopped reading makes the parts of others smaller for 5 s only", () => {
+  const { table } = tableOf();
+  table.write(table.add(new Unread(), null), new Uint8Array(8 * MIB), 0);
+  expect([table.partBytes(4999), table.partBytes(5000)]).toEqual([0, 0.75 * MIB]);
 });

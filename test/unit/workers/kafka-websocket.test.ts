@@ -259,6 +259,22 @@ test("repeated failed authentications of one address get status 429, for WebSock
   expect(opened).toEqual([]);
 });
 
+test("a bridge connects with its valid token while another client at its address keeps sending a wrong one", async () => {
+  const accepted = reply;
+  const statusWith = async (token: string) => {
+    reply =
+      token === TOKEN ? accepted : { kind: "unauthenticated", message: "The token is invalid." };
+    const headers = { Authorization: `Bearer ${token}`, "CF-Connecting-IP": "192.0.2.98" };
+    return (await open(CLOSED, "/controllers/1/kafka", headers)).status;
+  };
+  // It has the id of the valid token, like a replaced secret.
+  const wrong = `${TOKEN.slice(0, -2)}ws`;
+  for (let i = 0; i < 30; i += 1) await statusWith(wrong);
+  const statuses: number[] = [];
+  for (const token of [wrong, TOKEN, wrong, TOKEN]) statuses.push(await statusWith(token));
+  expect(statuses).toEqual([429, 200, 429, 200]);
+});
+
 /** The only log line, without its duration. */
 function loggedLine(): unknown {
   expect(lines).toHaveLength(1);

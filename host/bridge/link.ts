@@ -1,0 +1,223 @@
+// Opens the WebSockets of a bridge to one controller. A broker gives up a connection after 2 s, and a handshake over the internet
+// can take longer. So a handshake outlasts the connection that has caused it, and its WebSocket serves the broker's next attempt.
+
+import type { IncomingMessage } from "node:http";
+import WebSocket from "ws";
+import {
+  ECHO_HEADER,
+  VOTERS_CHANGED,
+  VOTERS_HEADER,
+} from "../../workers/controller/websocket-connection.ts";
+import { printable } from "../output/table.ts";
+import type { BridgeToken } from "./bridge-token.ts";
+import { keepAlive, MAX_SILENCE_MS } from "./keep-alive.ts";
+import type { LocalConnection } from "./local-connection.ts";
+
+export interface LinkOptions {
+  /** The base URL of the gateway: http, https, ws or wss. */
+  url: string;
+  /** Receives one line when a controller becomes unreachable or reachable again. */
+  print: (line: string) => void;
+  /** Called when the voters have changed, or may have while no connection was open. */
+  onVotersStale?: () => void;
+}
+
+/** An open WebSocket. */
+interface Remote {
+  readonly webSocket: WebSocket;
+  /** Null while it is unused. */
+  local: LocalConnection | null;
+}
+
+export const TOKEN_ADVICE =
+  "Pass a token from `quorate token create --principal Broker:bridge` with --token-file or QUORATE_TOKEN. Each cluster has its own; check --cluster.";
+
+/** By the status with which the gateway refuses a connection. */
+const ADVICE: Readonly<Record<number, string>> = {
+  401: `${TOKEN_ADVICE} The bridge waits for another token in the file, or for a restart.`,
+  403: TOKEN_ADVICE,
+  404: "Unless the controller was just removed, check that --url is the base URL of the gateway, and that `quorate cluster list` shows the cluster as active.",
+  426: "A proxy in between must forward the headers Upgrade and Connection.",
+};
+
+const MAX_MESSAGE_BYTES = 33_554_432;
+const CONNECT_TIMEOUT_MS = 10_000;
+/** How long an unused WebSocket stays open. Longer than the pauses between the attempts of a broker. */
+export const UNUSED_TIMEOUT_MS = 10_000;
+const MAX_MESSAGE_LENGTH = 300;
+const MAX_BODY_LENGTH = 65_536;
+
+/** Forwards connections to one controller. */
+export class Link {
+  readonly #controllerId: number;
+  readonly #url: URL;
+  readonly #print: (line: string) => void;
+  readonly #token: BridgeToken;
+  readonly #onVotersStale: () => void;
+  /** The printed problems since the last connection was opened: HTTP statuses, or 0 without a response. */
+  readonly #problems = new Set<number>();
+  /** The connections without a WebSocket, oldest first. At least as many handshakes are in progress. */
+  readonly #waiting = new Set<LocalConnection>();
+  readonly #unused = new Set<Remote>();
+  readonly #webSockets = new Set<WebSocket>();
+  #isClosed = false;
+
+  constructor(controllerId: number, token: BridgeToken, options: LinkOptions) {
+    this.#controllerId = controllerId;
+    this.#print = (line) => options.print(printable(line));
+    this.#token = token;
+    this.#onVotersStale = () => options.onVotersStale?.();
+    this.#url = new URL(`controllers/${controllerId}/kafka`, `${options.url.replace(/\/+$/, "")}/`);
+    this.#url.protocol = this.#url.protocol.replace("http", "ws");
+  }
+
+  /** Whether a connection waits for its WebSocket. */
+  get isConnecting(): boolean {
+    return this.#waiting.size > 0;
+  }
+
+  /** Forwards one connection until either side closes it. */
+  forward(local: LocalConnection): void {
+    const token = this.#token.current();
+    const [unused] = this.#unused;
+    if (token === null) local.socket.destroy();
+    else if (unused !== undefined) this.#assign(unused, local);
+    else {
+      this.#waiting.add(local);
+      local.socket.once("close", () => this.#waiting.delete(local));
+      // A handshake that is already in progress may hang on a dead path, so each connection starts its own.
+      this.#connect(token, local);
+    }
+  }
+
+  /** Ends all WebSockets and handshakes. */
+  close(): void {
+    this.#isClosed = true;
+    for (const webSocket of this.#webSockets) webSocket.terminate();
+  }
+
+  #connect(token: string | undefined, cause: LocalConnection): void {
+    const webSocket = new WebSocket(this.#url, {
+      perMessageDeflate: false,
+      maxPayload: MAX_MESSAGE_BYTES,
+      handshakeTimeout: CONNECT_TIMEOUT_MS,
+      headers: {
+        ...(token && { authorization: `Bearer ${token}` }),
+        [ECHO_HEADER]: "true",
+        [VOTERS_HEADER]: "true",
+      },
+    });
+    this.#webSockets.add(webSocket);
+    let hasOpened = false;
+    let isRejected = false;
+    webSocket.once("upgrade", ({ socket }) => {
+      webSocket.once("open", () => {
+        hasOpened = true;
+        this.#onOpen(webSocket, () => socket.bytesRead, cause);
+      });
+    });
+    webSocket.once("unexpected-response", (_request, response) => {
+      isRejected = true;
+      if (response.statusCode === 401) this.#token.onRefused(token);
+      void this.#onRejected(response).finally(() => webSocket.terminate());
+    });
+    webSocket.on("error", (error: NodeJS.ErrnoException) => {
+      if (!isRejected && !this.#isClosed) this.#onUnreachable(error.code ?? error.message);
+    });
+    webSocket.once("close", () => {
+      this.#webSockets.delete(webSocket);
+      if (!hasOpened) this.#takeWaiting(cause)?.socket.destroy();
+    });
+  }
+
+  #onOpen(webSocket: WebSocket, receivedBytes: () => number, cause: LocalConnection): void {
+    this.#onConnected();
+    this.#onVotersStale();
+    const remote: Remote = { webSocket, local: null };
+    webSocket.on("message", (bytes: Buffer, isBinary) => {
+      if (isBinary) return;
+      if (String(bytes) === VOTERS_CHANGED) this.#onVotersStale();
+      else webSocket.send(String(bytes));
+    });
+    keepAlive(webSocket, {
+      receivedBytes,
+      isWaiting: () => remote.local?.isWaiting === true,
+      onLost: () => {
+        // If the broker has given up this connection, it may have a working one by now.
+        if (webSocket.readyState === WebSocket.OPEN)
+          this.#onUnreachable(`no response for ${MAX_SILENCE_MS / 1000} s`);
+      },
+    });
+    const local = this.#takeWaiting(cause);
+    if (local === undefined) this.#keepUnused(remote);
+    else this.#assign(remote, local);
+  }
+
+  /** The connection that gets the result of a handshake: the one that has caused it, or else the oldest. */
+  #takeWaiting(cause: LocalConnection): LocalConnection | undefined {
+    const local = [cause, ...this.#waiting].find(
+      (one) => this.#waiting.has(one) && !one.socket.destroyed,
+    );
+    if (local !== undefined) this.#waiting.delete(local);
+    return local;
+  }
+
+  #keepUnused(remote: Remote): void {
+    this.#unused.add(remote);
+    const timer = setTimeout(() => {
+      if (this.#unused.delete(remote)) remote.webSocket.close();
+    }, UNUSED_TIMEOUT_MS);
+    remote.webSocket.once("close", () => {
+      clearTimeout(timer);
+      this.#unused.delete(remote);
+    });
+  }
+
+  #assign(remote: Remote, local: LocalConnection): void {
+    this.#unused.delete(remote);
+    remote.local = local;
+    local.forwardTo(remote.webSocket);
+  }
+
+  async #onRejected(response: IncomingMessage): Promise<void> {
+    const status = response.statusCode ?? 0;
+    if (status === 404 || status === 410) this.#onVotersStale();
+    const advice = ADVICE[status] ?? "The next connection tries again.";
+    this.#report(
+      status,
+      `refused the connection: ${this.#url.href}: ${status} ${await messageOf(response)} ${advice}`,
+    );
+  }
+
+  #onUnreachable(reason: string): void {
+    this.#report(
+      0,
+      `is unreachable: ${this.#url.href}: ${reason}. The next connection tries again.`,
+    );
+  }
+
+  #report(status: number, problem: string): void {
+    if (!this.#problems.has(status)) this.#print(`controller ${this.#controllerId} ${problem}`);
+    this.#problems.add(status);
+  }
+
+  #onConnected(): void {
+    if (this.#problems.size > 0) this.#print(`controller ${this.#controllerId} is reachable again`);
+    this.#problems.clear();
+  }
+}
+
+/** The error message in a response of the gateway, or the start of its body, on one line. */
+async function messageOf(response: IncomingMessage): Promise<string> {
+  let text = "";
+  try {
+    for await (const chunk of response.setEncoding("utf8")) {
+      text += chunk;
+      if (text.length > MAX_BODY_LENGTH) break;
+    }
+    text = String((JSON.parse(text) as { message?: unknown }).message ?? text);
+  } catch {
+    // A body that is not JSON is shown unchanged.
+  }
+  return text.replaceAll(/\s+/g, " ").slice(0, MAX_MESSAGE_LENGTH);
+}
