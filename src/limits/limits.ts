@@ -67,6 +67,8 @@ export const SIZE = {
   changeBytes: 8 * 1024 * 1024,
   /** One response of a controller, encoded or as objects in memory. A request that needs a larger one fails with `POLICY_VIOLATION`. */
   responseBytes: 32 * 1024 * 1024,
+  /** The tables of one plan for moving replicas, enough for a million partitions with three replicas. A larger plan fails with `POLICY_VIOLATION`. */
+  planBytes: 24 * 1024 * 1024,
 
   /** The URL of an HTTP request. A longer one gets 414. */
   httpUrlBytes: 8 * 1024,

@@ -77,4 +77,6 @@ export interface Plan {
   readonly blocked: readonly BlockedPartition[];
   /** Sentences for the operator. The first says that the plan knows neither sizes nor free space. */
   readonly warnings: readonly string[];
+  /** The memory that the moves occupy. */
+  readonly memoryBytes: number;
 }

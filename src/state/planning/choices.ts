@@ -1,0 +1,65 @@
+/** States the placement of replicas, and that of preferred leaders, as a `Distribution`. */
+
+import type { Distribution } from "./distribution.ts";
+import type { Layout } from "./layout.ts";
+import { NO_BROKER, Role } from "./replica-table.ts";
+
+export function replicaDistribution({
+  table,
+  racks,
+  destinations,
+  replicas,
+}: Layout): Distribution {
+  return {
+    racks,
+    destinations,
+    totals: replicas.after,
+    topics: () => table.topics(),
+    choiceOf(partition) {
+      const before = table.before(partition);
+      const size = table.sizes.get(partition);
+      const fixed = before.filter((_, i) => table.role(partition, i) === Role.STAYS);
+      const free = before.filter((_, i) => table.role(partition, i) === Role.MAY_LEAVE);
+      // A lower replication factor copies nothing.
+      return { size, fixed, free, candidates: size < before.length ? free : destinations };
+    },
+    chosenBy: (partition) => table.after(partition),
+    choose(partition, brokers) {
+      replicas.after.addAll(table.after(partition), -1);
+      replicas.after.addAll(brokers, 1);
+      table.setAfter(partition, brokers);
+    },
+  };
+}
+
+/** Requires the final replicas. A preferred leader can change only if the goal allows its replica to leave. */
+export function leaderDistribution(layout: Layout): Distribution {
+  const { table, racks, destinations, leaders } = layout;
+  const chosenBy = (partition: number): number[] => {
+    const leader = table.leaders.get(partition);
+    return leader === NO_BROKER ? [] : [leader];
+  };
+  return {
+    // Racks do not restrict leaders.
+    racks: racks.map(() => 0),
+    destinations,
+    totals: leaders.after,
+    topics: () => table.topics(),
+    choiceOf(partition) {
+      const [former = NO_BROKER] = table.before(partition);
+      if (table.role(partition, 0) === Role.STAYS) {
+        return { size: 1, fixed: [former], free: [], candidates: [] };
+      }
+      const replicas = table.after(partition);
+      const active = replicas.filter((broker) => layout.isDestination(broker));
+      const candidates = active.length > 0 ? active : replicas;
+      return { size: 1, fixed: [], free: candidates.includes(former) ? [former] : [], candidates };
+    },
+    chosenBy,
+    choose(partition, brokers) {
+      leaders.after.addAll(chosenBy(partition), -1);
+      leaders.after.addAll(brokers, 1);
+      table.leaders.set(partition, brokers[0] ?? NO_BROKER);
+    },
+  };
+}

@@ -1,0 +1,267 @@
+/**
+ * Solves a `Distribution` by single moves. Each move strictly improves the solution, so the search ends, and a search from its result
+ * finds no move. The order of the moves keeps their cost low: a broker should not give away what it later has to get back.
+ */
+
+import { present } from "../../base/assert.ts";
+import { Prng } from "../../base/prng.ts";
+import type { Steps } from "../../base/steps.ts";
+import { type Choice, Counts, type Distribution, type TopicRange } from "./distribution.ts";
+import { Cost, type Effort } from "./effort.ts";
+
+/** Whether a broker may give away a replica at the cost of a copy. Moves without a cost are always allowed. */
+type DonorRule = (broker: number) => boolean;
+
+/** The lowest priority for which a move is made. */
+type Purpose = "racks" | "topic" | "totals";
+
+export class LocalSearch {
+  readonly #problem: Distribution;
+  readonly #effort: Effort;
+  /** By broker, for the current topic. */
+  readonly #inTopic = new Counts();
+  /** By rack, for the current partition. */
+  readonly #inRack = new Counts();
+  /** The sum of the totals of the destinations in each rack, and their number. */
+  readonly #rackTotals = new Counts();
+  readonly #rackSizes = new Counts();
+  /** The seed is constant, so equal metadata gives equal plans. */
+  readonly #prng = Prng.fromNumber(0);
+  #moves = 0;
+
+  constructor(problem: Distribution, effort: Effort) {
+    this.#problem = problem;
+    this.#effort = effort;
+  }
+
+  *run(): Steps<void> {
+    for (const topic of this.#problem.topics()) {
+      yield* this.#count(topic);
+      const moves = this.#moves;
+      yield* this.#forEach(topic, (partition) => this.#satisfy(partition));
+      if (this.#moves > moves) yield* this.#improve(topic, () => false);
+      yield* this.#levelTopic(topic);
+    }
+    yield* this.#levelTotals();
+  }
+
+  /** Makes the changes that the goal and the racks require of a partition. */
+  #satisfy(partition: number): void {
+    const choice = this.#problem.choiceOf(partition);
+    const { size, fixed, free, candidates } = choice;
+    const former = this.#problem.chosenBy(partition);
+    const chosen = fixed.length + free.length > size ? [...fixed] : [...fixed, ...free];
+    if (chosen.length < size || former.length > size) {
+      this.#choose(partition, chosen);
+      while (chosen.length < size) {
+        this.#countRacks(chosen, 1);
+        const best = this.#best(candidates, chosen, free);
+        this.#countRacks(chosen, -1);
+        chosen.push(present(best, "the goal was checked for enough brokers"));
+      }
+      this.#choose(partition, chosen);
+    } else if (this.#sharesRack(chosen)) {
+      const fullestFirst = free.toSorted((a, b) => this.#compare(b, a));
+      for (const from of fullestFirst) this.#tryMove(partition, choice, from, "racks");
+    }
+  }
+
+  /** Lets the broker with the most replicas of the topic give one away, until no broker can. */
+  *#levelTopic(topic: TopicRange): Steps<void> {
+    if (topic.end - topic.start < 2) return;
+    const offers = yield* this.#offers(topic);
+    while (offers.size > 0) {
+      const from = [...offers.keys()].reduce((a, b) => (this.#compare(b, a) > 0 ? b : a));
+      this.#effort.add(3 * offers.size * Cost.BROKER);
+      if (this.#inTopic.of(from) < this.#least(this.#inTopic) + 2) return;
+      const partitions = offers.get(from) ?? [];
+      for (
+        let partition = partitions.pop();
+        partition !== undefined;
+        partition = partitions.pop()
+      ) {
+        if (this.#effort.isPauseDue) yield* this.#effort.pause();
+        if (this.#tryMove(partition, this.#problem.choiceOf(partition), from, "topic")) break;
+      }
+      if (partitions.length === 0) offers.delete(from);
+    }
+  }
+
+  /** The partitions that each broker with too many could give away. */
+  *#offers(topic: TopicRange): Steps<Map<number, number[]>> {
+    const offers = new Map<number, number[]>();
+    const least = this.#least(this.#inTopic);
+    yield* this.#forEach(topic, (partition) => {
+      const { fixed } = this.#problem.choiceOf(partition);
+      for (const broker of this.#problem.chosenBy(partition)) {
+        if (this.#inTopic.of(broker) < least + 2 || fixed.includes(broker)) continue;
+        const partitions = offers.get(broker);
+        if (partitions === undefined) offers.set(broker, [partition]);
+        else partitions.push(partition);
+      }
+    });
+    // Otherwise all brokers would give away the same partitions, and new brokers would replicate only each other.
+    for (const partitions of offers.values()) {
+      this.#prng.shuffle(partitions);
+      this.#effort.add(partitions.length * Cost.EDGE);
+      if (this.#effort.isPauseDue) yield* this.#effort.pause();
+    }
+    return offers;
+  }
+
+  /** Admits more donors in each pass. Unequal racks end at different levels, so the mean of the cluster is not enough. */
+  *#levelTotals(): Steps<void> {
+    const { totals, destinations } = this.#problem;
+    this.#rackTotals.clear();
+    let sum = 0;
+    for (const broker of destinations) {
+      this.#rackTotals.add(this.#rackOf(broker), totals.of(broker));
+      this.#rackSizes.add(this.#rackOf(broker), 1);
+      sum += totals.of(broker);
+    }
+    const aboveCluster = (broker: number) => totals.of(broker) - sum / destinations.length;
+    const aboveRack = (broker: number) => {
+      const rack = this.#rackOf(broker);
+      return totals.of(broker) - this.#rackTotals.of(rack) / this.#rackSizes.of(rack);
+    };
+    const rules: DonorRule[] = [
+      () => false,
+      (broker) => aboveCluster(broker) >= 1 && aboveRack(broker) >= 1,
+      (broker) => aboveCluster(broker) >= 1 && aboveRack(broker) >= 0,
+      (broker) => aboveRack(broker) >= 1,
+    ];
+    for (const rule of rules) {
+      const least = this.#least(totals);
+      if (destinations.some((broker) => totals.of(broker) >= least + 2)) yield* this.#pass(rule);
+    }
+    let hasMoved = true;
+    while (hasMoved) hasMoved = yield* this.#pass(() => true);
+  }
+
+  /** Returns whether it has made a move. */
+  *#pass(isDonor: DonorRule): Steps<boolean> {
+    const moves = this.#moves;
+    for (const topic of this.#problem.topics()) {
+      yield* this.#count(topic);
+      yield* this.#improve(topic, isDonor);
+    }
+    return this.#moves > moves;
+  }
+
+  #improve(topic: TopicRange, isDonor: DonorRule): Steps<void> {
+    return this.#forEach(topic, (partition) => {
+      const choice = this.#problem.choiceOf(partition);
+      const { size, fixed, free } = choice;
+      if (fixed.length === size) return;
+      const chosen = this.#problem.chosenBy(partition);
+      const hasDropped = free.some((broker) => !chosen.includes(broker));
+      for (const from of chosen) {
+        if (fixed.includes(from)) continue;
+        if (isDonor(from) || !free.includes(from)) this.#tryMove(partition, choice, from, "totals");
+        else if (hasDropped)
+          this.#tryMove(partition, { ...choice, candidates: free }, from, "totals");
+      }
+    });
+  }
+
+  /** Replaces a broker with the best candidate if that serves the purpose, and returns whether it did. */
+  #tryMove(
+    partition: number,
+    { candidates, free }: Choice,
+    from: number,
+    purpose: Purpose,
+  ): boolean {
+    const chosen = this.#problem.chosenBy(partition);
+    this.#countRacks(chosen, 1);
+    this.#inRack.add(this.#rackOf(from), -1);
+    const to = this.#best(candidates, chosen, free);
+    const isBetter = to !== null && this.#gain(from, to, free, purpose) > 0;
+    this.#inRack.add(this.#rackOf(from), 1);
+    this.#countRacks(chosen, -1);
+    if (isBetter) this.#choose(partition, chosen.with(chosen.indexOf(from), to));
+    return isBetter;
+  }
+
+  /** Positive if the move improves the first priority that it affects. A count improves if it is at least 2 higher at the source. */
+  #gain(from: number, to: number, free: readonly number[], purpose: Purpose): number {
+    const { totals } = this.#problem;
+    const ofRacks = this.#inRack.of(this.#rackOf(from)) - this.#inRack.of(this.#rackOf(to));
+    if (ofRacks !== 0 || purpose === "racks") return ofRacks;
+    const ofTopic = this.#inTopic.of(from) - 1 - this.#inTopic.of(to);
+    if (ofTopic !== 0 || purpose === "topic") return ofTopic;
+    const savedCopies = Number(free.includes(to)) - Number(free.includes(from));
+    return totals.of(from) - 1 - totals.of(to) || savedCopies;
+  }
+
+  #best(
+    candidates: readonly number[],
+    chosen: readonly number[],
+    free: readonly number[],
+  ): number | null {
+    let best: number | null = null;
+    for (const broker of candidates) {
+      if ((best === null || this.#compare(broker, best) < 0) && !chosen.includes(broker))
+        best = broker;
+    }
+    for (const broker of free) {
+      if (best !== null && this.#compare(broker, best) === 0 && !chosen.includes(broker))
+        best = broker;
+    }
+    this.#effort.add(candidates.length * Cost.BROKER + chosen.length * Cost.REPLICA);
+    return best;
+  }
+
+  /** Negative if `a` is the emptier broker. */
+  #compare(a: number, b: number): number {
+    const { totals } = this.#problem;
+    return (
+      this.#inRack.of(this.#rackOf(a)) - this.#inRack.of(this.#rackOf(b)) ||
+      this.#inTopic.of(a) - this.#inTopic.of(b) ||
+      totals.of(a) - totals.of(b)
+    );
+  }
+
+  #choose(partition: number, brokers: readonly number[]): void {
+    const former = this.#problem.chosenBy(partition);
+    this.#inTopic.addAll(former, -1);
+    this.#inTopic.addAll(brokers, 1);
+    for (const broker of former) this.#rackTotals.add(this.#rackOf(broker), -1);
+    for (const broker of brokers) this.#rackTotals.add(this.#rackOf(broker), 1);
+    this.#problem.choose(partition, brokers);
+    this.#moves += 1;
+  }
+
+  #count(topic: TopicRange): Steps<void> {
+    this.#inTopic.clear();
+    this.#effort.add(this.#problem.racks.length * Cost.BROKER);
+    return this.#forEach(topic, (partition) =>
+      this.#inTopic.addAll(this.#problem.chosenBy(partition), 1),
+    );
+  }
+
+  *#forEach({ start, end }: TopicRange, visit: (partition: number) => void): Steps<void> {
+    for (let partition = start; partition < end; partition++) {
+      visit(partition);
+      this.#effort.add(3 * Cost.REPLICA);
+      if (this.#effort.isPauseDue) yield* this.#effort.pause();
+    }
+  }
+
+  #least(counts: Counts): number {
+    const { destinations } = this.#problem;
+    this.#effort.add(destinations.length * Cost.BROKER);
+    return destinations.reduce((least, broker) => Math.min(least, counts.of(broker)), Infinity);
+  }
+
+  #sharesRack(brokers: readonly number[]): boolean {
+    return brokers.some((a) => brokers.some((b) => a !== b && this.#rackOf(a) === this.#rackOf(b)));
+  }
+
+  #countRacks(brokers: readonly number[], change: number): void {
+    for (const broker of brokers) this.#inRack.add(this.#rackOf(broker), change);
+  }
+
+  #rackOf(broker: number): number {
+    return this.#problem.racks[broker] ?? 0;
+  }
+}

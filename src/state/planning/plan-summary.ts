@@ -1,0 +1,149 @@
+/** Compares the replicas before and after the search: the moves, their copies with a lower bound, and the warnings. */
+
+import type { Steps } from "../../base/steps.ts";
+import { effectiveTopicConfig } from "../configs/effective-config.ts";
+import type { MetadataView } from "../model/metadata-view.ts";
+import { isTrue } from "../partitions/topic-rules.ts";
+import { Column } from "./column.ts";
+import { Counts, type TopicRange } from "./distribution.ts";
+import { Cost, type Effort } from "./effort.ts";
+import { idsOf, type Layout } from "./layout.ts";
+import type { BrokerCounts, Goal, Plan } from "./plan.ts";
+import { type Findings, planWarnings } from "./plan-warnings.ts";
+import type { ReplicaTable } from "./replica-table.ts";
+
+interface Summary extends Findings {
+  /** The partitions that change. */
+  readonly moved: Column;
+  copies: number;
+  /** The sum of the lower bounds of the topics. */
+  lowerBound: number;
+}
+
+export function* summarize(
+  view: MetadataView,
+  goal: Goal,
+  layout: Layout,
+  effort: Effort,
+): Steps<Plan> {
+  const { table, brokerIds, replicas } = layout;
+  const summary: Summary = {
+    moved: new Column(Uint32Array),
+    copies: 0,
+    lowerBound: 0,
+    rackViolations: layout.rackViolations,
+    topicsBelowMinIsr: 0,
+    tieredTopics: 0,
+  };
+  for (const topic of table.topics()) yield* addTopic(summary, view, layout, topic, effort);
+  const { moved, copies } = summary;
+  const lowerBound = Math.max(summary.lowerBound, growth(replicas.before, replicas.after));
+  return {
+    moveCount: moved.length,
+    moveAt: moveDecoder(table, brokerIds, moved),
+    brokers: brokerCounts(view, layout),
+    destinationIds: idsOf(layout.destinations, brokerIds),
+    copies,
+    // The other goals copy only the replicas that they require.
+    copiesLowerBound: goal.kind === "rebalance" ? lowerBound : copies,
+    rackViolationsBefore: layout.rackViolations,
+    rackViolationsAfter: summary.rackViolations,
+    blockedCount: layout.blockedCount,
+    blocked: layout.blocked,
+    warnings: planWarnings(view, goal, layout, summary),
+    memoryBytes: table.bytes + moved.bytes,
+  };
+}
+
+function* addTopic(
+  summary: Summary,
+  view: MetadataView,
+  layout: Layout,
+  { start, end }: TopicRange,
+  effort: Effort,
+): Steps<void> {
+  const { table, brokerIds, racks, isRackViolation } = layout;
+  const counts = { before: new Counts(), after: new Counts() };
+  let rackRepairs = 0;
+  let lowestCopiedFactor = Infinity;
+  for (let partition = start; partition < end; partition++) {
+    const before = table.before(partition);
+    const after = table.after(partition);
+    counts.before.addAll(before, 1);
+    counts.after.addAll(after, 1);
+    effort.add(2 * after.length * Cost.REPLICA);
+    if (effort.isPauseDue) yield* effort.pause();
+    const copies = after.filter((broker) => !before.includes(broker)).length;
+    const hasSameReplicas = copies === 0 && after.length === before.length;
+    if (hasSameReplicas && table.leaders.get(partition) === before[0]) continue;
+
+    summary.moved.push(partition);
+    summary.copies += copies;
+    if (copies > 0) lowestCopiedFactor = Math.min(lowestCopiedFactor, before.length);
+    if (isRackViolation(idsOf(after, brokerIds))) summary.rackViolations += 1;
+    if (isRackViolation(idsOf(before, brokerIds))) {
+      summary.rackViolations -= 1;
+      rackRepairs += growth(countByRack(before, racks), countByRack(after, racks));
+    }
+    effort.add(4 * after.length * Cost.REPLICA);
+  }
+  effort.add(4 * brokerIds.length * Cost.BROKER);
+  if (lowestCopiedFactor === Infinity) return;
+
+  summary.lowerBound += Math.max(rackRepairs, growth(counts.before, counts.after));
+  const name = view.topicById(table.identify(start).topicId)?.name ?? "";
+  const minIsr = Number(effectiveTopicConfig(view, name, "min.insync.replicas"));
+  if (lowestCopiedFactor < minIsr) summary.topicsBelowMinIsr += 1;
+  if (isTrue(effectiveTopicConfig(view, name, "remote.storage.enable"))) summary.tieredTopics += 1;
+  yield;
+}
+
+/** The fewest additions that turn some counts into any permutation of others: the largest becomes the largest, and so on. */
+function growth(before: Counts, after: Counts): number {
+  const former = before.descending();
+  return after
+    .descending()
+    .reduce((sum, count, i) => sum + Math.max(count - (former[i] ?? 0), 0), 0);
+}
+
+function countByRack(brokers: readonly number[], racks: readonly number[]): Counts {
+  const counts = new Counts();
+  for (const broker of brokers) counts.add(racks[broker] ?? 0, 1);
+  return counts;
+}
+
+/** A function of its own, so that the closure does not keep the view alive. */
+function moveDecoder(
+  table: ReplicaTable,
+  brokerIds: readonly number[],
+  moved: Column,
+): Plan["moveAt"] {
+  return (index) => {
+    const partition = moved.get(index);
+    const before = table.before(partition);
+    const after = table.after(partition);
+    const kept = before.filter((broker) => after.includes(broker));
+    const ordered = new Set([table.leaders.get(partition), ...kept, ...after]);
+    return {
+      ...table.identify(partition),
+      from: idsOf(before, brokerIds),
+      to: idsOf([...ordered], brokerIds),
+    };
+  };
+}
+
+function brokerCounts(
+  view: MetadataView,
+  { brokerIds, replicas, leaders }: Layout,
+): BrokerCounts[] {
+  return brokerIds
+    .map((brokerId, broker) => ({
+      brokerId,
+      rack: view.broker(brokerId)?.rack ?? null,
+      replicasBefore: replicas.before.of(broker),
+      replicasAfter: replicas.after.of(broker),
+      leadersBefore: leaders.before.of(broker),
+      leadersAfter: leaders.after.of(broker),
+    }))
+    .sort((a, b) => a.brokerId - b.brokerId);
+}
