@@ -143,6 +143,7 @@ class Replay {
     switch (record.type) {
       case "noOp":
         return false;
+      case "brokerMaintenance":
       case "rememberedAnswer":
       case "forgetAnswers":
         return this.#copy.kind !== "kafka";

@@ -8,6 +8,7 @@ import { ByteReader } from "../base/byte-reader.ts";
 import { ByteWriter } from "../base/byte-writer.ts";
 import { MalformedError } from "../base/malformed-error.ts";
 import { decodeFrom, encodeInto } from "./codec.ts";
+import { brokerMaintenanceRecord } from "./records/brokers/broker-maintenance-record.ts";
 import { forgetAnswersRecord } from "./records/idempotency/forget-answers-record.ts";
 import { rememberedAnswerRecord } from "./records/idempotency/remembered-answer-record.ts";
 import { accessTokenRecord } from "./records/security/access-token-record.ts";
@@ -19,6 +20,7 @@ export const EXTENSION_RECORDS = {
   removeAccessToken: { key: 2, schema: removeAccessTokenRecord },
   rememberedAnswer: { key: 3, schema: rememberedAnswerRecord },
   forgetAnswers: { key: 4, schema: forgetAnswersRecord },
+  brokerMaintenance: { key: 10, schema: brokerMaintenanceRecord },
 } as const;
 
 interface ExtensionType {

@@ -11,6 +11,7 @@ import {
   registerBroker,
   registerController,
   setFenced,
+  setMaintenance,
   unregisterBroker,
   unregisterController,
 } from "./brokers/broker-writer.ts";
@@ -151,6 +152,7 @@ const APPLIERS: Appliers = {
   unregisterBroker: ({ edits }, { brokerId, brokerEpoch }) =>
     unregisterBroker(edits, brokerId, brokerEpoch),
   brokerRegistrationChange: ({ edits }, data) => changeBroker(edits, data),
+  brokerMaintenance: ({ edits }, data) => setMaintenance(edits, data),
   fenceBroker: ({ edits }, { id, epoch }) => setFenced(edits, id, epoch, true),
   unfenceBroker: ({ edits }, { id, epoch }) => setFenced(edits, id, epoch, false),
   registerController: ({ edits }, data) => registerController(edits, data),

@@ -12,6 +12,7 @@ const ROW_GROUPS: { readonly [N in Exclude<RecordName, "config">]: RowGroup | nu
   brokerRegistrationChange: "brokers",
   fenceBroker: "brokers",
   unfenceBroker: "brokers",
+  brokerMaintenance: "brokers",
   registerController: "controllers",
   unregisterController: "controllers",
   featureLevel: "features",

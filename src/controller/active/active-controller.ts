@@ -6,6 +6,7 @@
 import type { Prng } from "../../base/prng.ts";
 import type { Steps } from "../../base/steps.ts";
 import { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
+import { isMaintenanceChanging } from "../../state/brokers/maintenance-progress.ts";
 import { MutationQuotas } from "../../state/quotas/mutation-quota.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
 import { missingRegistrationRecords } from "../membership/own-registration.ts";
@@ -73,8 +74,14 @@ export class ActiveController {
     const registration = missingRegistrationRecords(metadata.view(), this.scope);
     this.pipeline.append({ records: registration, atomic: true });
     metadata.log.applyAll();
+    if (metadata.view().brokers().some(isMaintenanceChanging)) this.continueMaintenance(nowMs);
     if (!config.httpAuthenticationRequired) return;
     scheduler.schedule({ lane: "client", run: () => this.#checkingAdministrator() });
+  }
+
+  /** To be called when the maintenance of a broker was enabled or disabled. */
+  continueMaintenance(nowMs: number): void {
+    this.#tasks.wake("broker-maintenance", nowMs);
   }
 
   /** True shortly after the election, while this leader may not know yet which voters keep up. */

@@ -8,6 +8,7 @@ import {
   balanceLeaders,
   electUncleanLeaders,
 } from "../../state/brokers/decide-leader-balance.ts";
+import { MaintenanceProgress } from "../../state/brokers/maintenance-progress.ts";
 import { decideRemoveExpiredAccessTokens } from "../../state/credentials/decide-access-token-change.ts";
 import { decideRemoveExpiredTokens } from "../../state/credentials/decide-token-expiry.ts";
 import type { ExpiryStep } from "../../state/credentials/remove-expired-tokens.ts";
@@ -30,6 +31,8 @@ import type { PeriodicTask, TaskName } from "./periodic-tasks.ts";
 const ACCESS_TOKEN_CHECK_INTERVAL_MS = 600_000;
 /** Short, so that one run suffices for the responses that the gateway stores for its own retries. */
 const EXPIRE_RESPONSES_INTERVAL_MS = 10_000;
+/** The pause of a maintenance that waits for heartbeats or ISRs. */
+const MAINTENANCE_RETRY_MS = 250;
 
 export function controllerTasks(scope: DecisionScope): PeriodicTask[] {
   const { metadata, settings } = scope;
@@ -78,6 +81,7 @@ export function controllerTasks(scope: DecisionScope): PeriodicTask[] {
         }),
     ),
   });
+  tasks.push(maintenanceTask(scope));
   return tasks;
 }
 
@@ -88,6 +92,20 @@ function registrationTask(scope: DecisionScope): PeriodicTask {
     run: () => {
       const records = missingRegistrationRecords(scope.metadata.view(), scope);
       return records.length === 0 ? null : { records, atomic: true, again: false };
+    },
+  };
+}
+
+function maintenanceTask({ metadata, sessions, budget }: DecisionScope): PeriodicTask {
+  const progress = new MaintenanceProgress(sessions, budget);
+  return {
+    name: "broker-maintenance",
+    intervalMs: Number.POSITIVE_INFINITY,
+    run: (nowMs) => {
+      const step = progress.step(metadata.view());
+      if (step === "idle") return null;
+      if (step === "waiting") return { retryMs: nowMs + MAINTENANCE_RETRY_MS };
+      return { records: step, atomic: false, again: true };
     },
   };
 }

@@ -7,12 +7,14 @@ export type TaskName =
   | "write-no-op"
   | "elect-preferred"
   | "elect-unclean"
+  | "broker-maintenance"
   | "expire-delegation-tokens"
   | "expire-access-tokens"
   | "expire-stored-responses";
 
 export interface PeriodicTask {
   readonly name: TaskName;
+  /** Infinity for a task that runs only after `wake`. */
   readonly intervalMs: number;
   /**
    * Returns the records to write, or null. A step respects the work budget of the event; `again` makes the next step follow
@@ -47,6 +49,12 @@ export class PeriodicTasks {
       const isExpiry = scheduled.task.name.startsWith("expire-");
       if (isExpiry && Number.isFinite(scheduled.dueMs)) scheduled.dueMs = nowMs;
     }
+  }
+
+  /** Makes a task due now. */
+  wake(name: TaskName, nowMs: number): void {
+    for (const scheduled of this.#scheduled)
+      if (scheduled.task.name === name) scheduled.dueMs = nowMs;
   }
 
   /** Passes each task that is due to `queue`. One step of a task runs at a time, so that other operations run in between. */

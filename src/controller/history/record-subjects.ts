@@ -104,6 +104,7 @@ const SUBJECTS: Subjects = {
   registerBroker: broker,
   unregisterBroker: broker,
   brokerRegistrationChange: broker,
+  brokerMaintenance: broker,
   fenceBroker: ({ id }) => [brokerSubject(id)],
   unfenceBroker: ({ id }) => [brokerSubject(id)],
   registerController: controller,

@@ -132,6 +132,11 @@ export class BrokerSessions {
     return session?.epoch === epoch ? nowMs - session.lastContactMs : null;
   }
 
+  /** True after two thirds of the session without a heartbeat. The broker is not fenced yet, but has probably failed. */
+  isOverdue(broker: BrokerState, nowMs: number): boolean {
+    return (this.sinceContactMs(broker, nowMs) ?? 0) > (this.#timeoutMs * 2) / 3;
+  }
+
   /** The broker is in a controlled shutdown: it gets no further leaderships or replicas. */
   startControlledShutdown({ brokerId, epoch }: BrokerState, nowMs: number): void {
     this.#session(brokerId, epoch, nowMs).isShuttingDown = true;

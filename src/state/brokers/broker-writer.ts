@@ -2,12 +2,13 @@
 
 import { assert, present } from "../../base/assert.ts";
 import { type Uuid, uuidToBytes } from "../../base/uuid.ts";
+import type { BrokerMaintenanceRecord } from "../../protocol/records/brokers/broker-maintenance-record.ts";
 import type { BrokerRegistrationChangeRecord } from "../../protocol/records/brokers/broker-registration-change-record.ts";
 import type { RegisterBrokerRecord } from "../../protocol/records/brokers/register-broker-record.ts";
 import type { RegisterControllerRecord } from "../../protocol/records/brokers/register-controller-record.ts";
 import type { BrokerState, FeatureRange } from "../model/metadata-view.ts";
 import type { RowEdits } from "../table/row-edits.ts";
-import { brokerRow } from "../table/rows/broker-row.ts";
+import { brokerRow, maintenanceOf } from "../table/rows/broker-row.ts";
 import { controllerRow } from "../table/rows/controller-row.ts";
 import { RowKeys } from "../table/rows/row-key.ts";
 
@@ -22,7 +23,8 @@ export function registerBroker(
   record: RegisterBrokerRecord,
   registrationOffset: number,
 ): void {
-  edits.set(RowKeys.broker(record.brokerId), brokerRow, {
+  const key = RowKeys.broker(record.brokerId);
+  edits.set(key, brokerRow, {
     brokerId: record.brokerId,
     epoch: Number(record.brokerEpoch),
     incarnationId: record.incarnationId,
@@ -35,6 +37,7 @@ export function registerBroker(
     failedLogDirs: [],
     cordonedLogDirs: record.cordonedLogDirs,
     registrationOffset,
+    maintenance: edits.get(key, brokerRow)?.maintenance,
   });
 }
 
@@ -64,6 +67,15 @@ export function changeBroker(edits: RowEdits, record: BrokerRegistrationChangeRe
 export function setFenced(edits: RowEdits, id: number, epoch: bigint, fenced: boolean): void {
   const broker = registeredBroker(edits, id, epoch);
   edits.set(RowKeys.broker(id), brokerRow, { ...broker, fenced });
+}
+
+export function setMaintenance(
+  edits: RowEdits,
+  { brokerId, state, holder }: BrokerMaintenanceRecord,
+): void {
+  const key = RowKeys.broker(brokerId);
+  const broker = present(edits.get(key, brokerRow), `Cannot change broker ${brokerId}: unknown`);
+  edits.set(key, brokerRow, { ...broker, maintenance: maintenanceOf(state, holder) });
 }
 
 export function registerController(edits: RowEdits, record: RegisterControllerRecord): void {

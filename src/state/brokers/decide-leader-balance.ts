@@ -9,6 +9,7 @@ import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { effectiveTopicConfig } from "../configs/effective-config.ts";
 import {
   FIRST_PARTITION,
+  isInMaintenance,
   type MetadataView,
   type PartitionAt,
   type PartitionPosition,
@@ -49,14 +50,20 @@ interface Candidates<G> {
   elect(at: PartitionAt): NewRecord | Refusal | null;
 }
 
-/** Elects the preferred leader where it is in sync and active. Partitions without a leader get any eligible one. */
+/**
+ * Elects the preferred leader where it is in sync, active and not in maintenance. Partitions without a leader get any eligible one.
+ * `brokerIds` restricts the pass to the partitions that these brokers can get.
+ */
 export function balanceLeaders(
   view: MetadataView,
-  limits: BalanceLimits<number>,
+  limits: BalanceLimits<number> & { readonly brokerIds?: readonly number[] },
 ): BalanceStep<number> {
   const elections = new Elections(view, "preferred");
+  const brokerIds = activeBrokerIds(view).filter(
+    (id) => !isInMaintenance(view.broker(id)) && (limits.brokerIds?.includes(id) ?? true),
+  );
   return electionStep(limits, {
-    groups: activeBrokerIds(view).filter((id) => id >= (limits.cursor?.group ?? 0)),
+    groups: brokerIds.filter((id) => id >= (limits.cursor?.group ?? 0)),
     search: (brokerId, from) => view.searchMarked(`electable-${brokerId}`, from),
     elect: (at) => elections.elect(at),
   });

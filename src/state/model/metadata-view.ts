@@ -23,6 +23,22 @@ export interface FeatureRange {
 /** The limit on log directories of one broker: more than a machine has disks, and few enough for linear searches. */
 export const MAX_LOG_DIRS = 1000;
 
+/**
+ * The states of a maintenance, in their order.
+ *
+ * - `draining`: the leaderships of the broker move to others.
+ * - `drained`: all active brokers know the new leaders. The broker can be stopped.
+ * - `recovering`: the maintenance is disabled, but the broker is not known to be in sync yet.
+ * - `returning`: the broker is back in service, and gets its leaderships again.
+ */
+export const MAINTENANCE_STATES = ["draining", "drained", "recovering", "returning"] as const;
+
+export interface BrokerMaintenance {
+  readonly state: (typeof MAINTENANCE_STATES)[number];
+  /** The name under which a client has reserved the broker. */
+  readonly holder: string;
+}
+
 export interface BrokerState {
   readonly brokerId: number;
   readonly epoch: number;
@@ -40,6 +56,13 @@ export interface BrokerState {
   readonly cordonedLogDirs: readonly Uuid[] | null;
   /** The offset of the latest RegisterBrokerRecord, which the broker must have applied to be unfenced. */
   readonly registrationOffset: number;
+  /** Absent without a maintenance. It outlasts restarts of the broker. */
+  readonly maintenance?: BrokerMaintenance | undefined;
+}
+
+/** True while the broker may be stopped at any time. It still replicates, but leads only partitions that no other replica can lead. */
+export function isInMaintenance(broker: BrokerState | null): boolean {
+  return broker?.maintenance !== undefined && broker.maintenance.state !== "returning";
 }
 
 export interface ControllerState {

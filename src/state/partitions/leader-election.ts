@@ -3,9 +3,11 @@
 import type { Uuid } from "../../base/uuid.ts";
 import {
   type BrokerState,
+  isInMaintenance,
   type MetadataView,
   NO_LEADER,
   type PartitionState,
+  type ViewCache,
 } from "../model/metadata-view.ts";
 
 /**
@@ -29,6 +31,8 @@ interface Election {
   readonly currentLeader: number;
   readonly elrEnabled: boolean;
   isAcceptable(replica: number): boolean;
+  /** These brokers lead only if no other replica is eligible. */
+  readonly lastResortIds: readonly number[];
 }
 
 interface Elected {
@@ -39,7 +43,7 @@ interface Elected {
 }
 
 export function electLeader(election: Election): Elected {
-  const clean = electCleanly(election);
+  const clean = electWithLastResort(election);
   if (clean !== NO_LEADER) return { leader: clean, unclean: false };
   const { mode, replicas, isr, elr, lastKnownElr, elrEnabled, isAcceptable } = election;
   if (elrEnabled && isr.length === 0 && elr.length === 0) {
@@ -51,6 +55,14 @@ export function electLeader(election: Election): Elected {
   const uncleanLeader =
     mode === "unclean" ? replicas.find((replica) => isAcceptable(replica)) : undefined;
   return { leader: uncleanLeader ?? NO_LEADER, unclean: uncleanLeader !== undefined };
+}
+
+function electWithLastResort(election: Election): number {
+  const { lastResortIds } = election;
+  if (lastResortIds.length === 0) return electCleanly(election);
+  const isAcceptable = (id: number) => !lastResortIds.includes(id) && election.isAcceptable(id);
+  const leader = electCleanly({ ...election, isAcceptable });
+  return leader === NO_LEADER ? electCleanly(election) : leader;
 }
 
 function electCleanly(election: Election): number {
@@ -68,6 +80,21 @@ export function isActive(view: MetadataView, brokerId: number): boolean {
   const broker = view.broker(brokerId);
   if (broker === null || broker.fenced || broker.inControlledShutdown) return false;
   return view.node.departures?.()?.isBrokerDeparting(brokerId) !== true;
+}
+
+const MAINTENANCE_IDS: ViewCache<{ ids: readonly number[] | null }> = {
+  group: "brokers",
+  create: () => ({ ids: null }),
+};
+
+/** The ids of the brokers in maintenance. Usually there are none. */
+export function maintenanceIds(view: MetadataView): readonly number[] {
+  const cached = view.cached(MAINTENANCE_IDS);
+  cached.ids ??= view
+    .brokers()
+    .filter(isInMaintenance)
+    .map(({ brokerId }) => brokerId);
+  return cached.ids;
 }
 
 /** True when the broker has a replica of the partition in a directory that is not known to be offline (KIP-858). */

@@ -3,7 +3,7 @@
 import type { WorkBudget } from "../../base/work-budget.ts";
 import type { MetadataView, PartitionPosition } from "../model/metadata-view.ts";
 import { partitionChange } from "./partition-change.ts";
-import { type PartitionStep, partitionStep } from "./partition-steps.ts";
+import { isBefore, type PartitionStep, partitionStep } from "./partition-steps.ts";
 import { TopicRuleCache } from "./topic-rules.ts";
 
 const NO_BROKER = -1;
@@ -65,8 +65,4 @@ export class LeaderlessSearch {
     if (isInRange) this.#ranges.unshift({ from: next, until: current.until });
     return step;
   }
-}
-
-function isBefore(a: PartitionPosition, b: PartitionPosition): boolean {
-  return a.topicId < b.topicId || (a.topicId === b.topicId && a.partitionIndex < b.partitionIndex);
 }

@@ -38,6 +38,8 @@ export interface ChangeRules {
   /** The version of PartitionChangeRecord that the finalized metadata.version writes. */
   readonly recordVersion: number;
   isAcceptable(replica: number): boolean;
+  /** These brokers lead only if no other replica is eligible. */
+  readonly lastResortIds?: readonly number[];
 }
 
 /** Returns the record, or null when nothing changes. */
@@ -134,7 +136,7 @@ function elect(
   partition: PartitionState,
   { replicas, isr }: Desired,
   elr: readonly number[],
-  { mode, elrEnabled, isAcceptable }: ChangeRules,
+  { mode, elrEnabled, isAcceptable, lastResortIds = [] }: ChangeRules,
   change: Change,
 ): AfterElection {
   const { leader, unclean } = electLeader({
@@ -146,6 +148,7 @@ function elect(
     currentLeader: partition.leader,
     elrEnabled,
     isAcceptable,
+    lastResortIds,
   });
   if (leader === partition.leader) return { isr, elr };
   change.leader = leader;

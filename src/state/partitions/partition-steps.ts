@@ -3,7 +3,7 @@
 import type { Uuid } from "../../base/uuid.ts";
 import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
-import type { PartitionAt, PartitionPosition } from "../model/metadata-view.ts";
+import type { MetadataView, PartitionAt, PartitionPosition } from "../model/metadata-view.ts";
 import { RecordsByTopic } from "./records-by-topic.ts";
 
 /** One step of work that can be too long for a single event. */
@@ -55,5 +55,38 @@ export function* onlyOfTopic<T extends PartitionPosition>(
   for (const at of found) {
     if (at.topicId !== topicId) return;
     yield at;
+  }
+}
+
+/** Compares in the order of the indexes: by topic id and partition index. */
+export function isBefore(a: PartitionPosition, b: PartitionPosition): boolean {
+  return a.topicId < b.topicId || (a.topicId === b.topicId && a.partitionIndex < b.partitionIndex);
+}
+
+/**
+ * Includes every partition with a replica on one of the brokers, each once; null stands for all brokers. Yields null where the
+ * caller can pause. `from` is a partition that the same search has found at the same offset.
+ */
+export function* searchPartitions(
+  view: MetadataView,
+  brokerIds: readonly number[] | null,
+  from?: PartitionPosition,
+): Iterable<PartitionAt | null> {
+  // The indexes of several brokers lead to the same pages, so one pass over all topics costs less.
+  const onlyId = brokerIds?.length === 1 ? brokerIds[0] : undefined;
+  if (onlyId !== undefined) {
+    yield* view.partitionsOfBroker(onlyId, from);
+    return;
+  }
+  const begun = from && view.topicById(from.topicId);
+  if (from && begun) {
+    const { topicId, partitionCount } = begun;
+    for (let { partitionIndex } = from; partitionIndex < partitionCount; partitionIndex++) {
+      const partition = view.partition(topicId, partitionIndex);
+      yield partition && { topicId, partitionIndex, partition };
+    }
+  }
+  for (const topic of view.searchTopics(begun?.name ?? "")) {
+    yield* topic === null ? [null] : view.partitions(topic.topicId);
   }
 }

@@ -5,7 +5,7 @@ import { Refusal } from "../../base/refusal.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { partitionRecordVersion } from "../features/metadata-version.ts";
-import type { MetadataView } from "../model/metadata-view.ts";
+import { isInMaintenance, type MetadataView } from "../model/metadata-view.ts";
 import { isActive, MIGRATING_DIR, UNASSIGNED_DIR } from "./leader-election.ts";
 import { hasUncordonedDirs, MAX_REPLICATION_FACTOR, TOO_MANY_REPLICAS } from "./placement.ts";
 
@@ -87,7 +87,7 @@ export function newPartitionRecord(
       topicId,
       replicas,
       isr,
-      leader: isr[0],
+      leader: isr.find((brokerId) => !isInMaintenance(view.broker(brokerId))) ?? isr[0],
       leaderEpoch: 0,
       partitionEpoch: 0,
       directories: replicas.map((brokerId) => defaultDirectory(view, brokerId)),

@@ -5,7 +5,7 @@ import { effectiveTopicConfig } from "../configs/effective-config.ts";
 import { ELR_FEATURE } from "../features/features.ts";
 import { partitionChangeRecordVersion } from "../features/metadata-version.ts";
 import { ConfigResource, type MetadataView, type PartitionState } from "../model/metadata-view.ts";
-import { isActive, isDirectoryOnline } from "./leader-election.ts";
+import { isActive, isDirectoryOnline, maintenanceIds } from "./leader-election.ts";
 import type { ChangeRules } from "./partition-change.ts";
 
 export const UNCLEAN_ELECTION_CONFIG = "unclean.leader.election.enable";
@@ -54,6 +54,7 @@ export class TopicRuleCache {
       elrEnabled: rules.elrEnabled,
       minInsyncReplicas: rules.minInsyncReplicas,
       recordVersion: rules.recordVersion,
+      lastResortIds: maintenanceIds(view),
       isAcceptable: (replica) =>
         replica !== assumedInactive &&
         (replica === assumedActive || isActive(view, replica)) &&

@@ -5,6 +5,7 @@
 
 import { assert } from "../../base/assert.ts";
 import { encodeRecord } from "../../protocol/metadata-record.ts";
+import { maintenanceRecord } from "../brokers/decide-maintenance.ts";
 import {
   METADATA_FEATURE,
   partitionRecordVersion,
@@ -81,6 +82,10 @@ export function* imageRecords(
   yield* section(KeyRanges.acls, storedRecord);
   yield* section(KeyRanges.scramCredentials, storedRecord);
   yield* section(KeyRanges.delegationTokens, storedRecord);
+  for (const { brokerId, maintenance } of view.brokers()) {
+    if (maintenance !== undefined)
+      yield encodeRecord(maintenanceRecord(brokerId, maintenance.state, maintenance.holder));
+  }
   yield* section(KeyRanges.accessTokens, storedRecord);
   yield* section(KeyRanges.storedResponses, (row) => [responseRecord(row, epochAt)]);
 }

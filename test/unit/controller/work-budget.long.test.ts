@@ -85,6 +85,7 @@ const TASKS: Readonly<Record<TaskName, true>> = {
   "write-no-op": true,
   "elect-preferred": true,
   "elect-unclean": true,
+  "broker-maintenance": true,
   "expire-delegation-tokens": true,
   "expire-access-tokens": true,
   "expire-stored-responses": true,

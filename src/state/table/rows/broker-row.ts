@@ -11,7 +11,11 @@ import {
   uint16,
   uuid,
 } from "../../../protocol/schema/schema.ts";
-import type { BrokerState } from "../../model/metadata-view.ts";
+import {
+  type BrokerMaintenance,
+  type BrokerState,
+  MAINTENANCE_STATES,
+} from "../../model/metadata-view.ts";
 import { rowFormat } from "./row-format.ts";
 
 /** Shared with the row of a controller. */
@@ -41,18 +45,31 @@ const brokerRowSchema = schema("BrokerRow", "0", "0+", {
   cordonedLogDirs: array("0+", "uuid", { nullable: "0+" }),
   registrationOffset: int64("0+"),
   failedLogDirs: array("0+", "uuid", { tag: 0 }),
+  maintenanceState: string("0+", { tag: 1 }),
+  maintenanceHolder: string("0+", { tag: 2 }),
 });
 
 export const brokerRow = rowFormat(
   brokerRowSchema,
-  (broker: BrokerState) => ({
+  ({ maintenance, ...broker }: BrokerState) => ({
     ...broker,
     epoch: BigInt(broker.epoch),
     registrationOffset: BigInt(broker.registrationOffset),
+    maintenanceState: maintenance?.state ?? "",
+    maintenanceHolder: maintenance?.holder ?? "",
   }),
-  (body): BrokerState => ({
+  ({ maintenanceState, maintenanceHolder, ...body }): BrokerState => ({
     ...body,
     epoch: Number(body.epoch),
     registrationOffset: Number(body.registrationOffset),
+    ...(maintenanceState !== "" && {
+      maintenance: maintenanceOf(maintenanceState, maintenanceHolder),
+    }),
   }),
 );
+
+/** The maintenance in a row or record; undefined if it has ended. */
+export function maintenanceOf(stateName: string, holder: string): BrokerMaintenance | undefined {
+  const state = MAINTENANCE_STATES.find((known) => known === stateName);
+  return state && { state, holder };
+}

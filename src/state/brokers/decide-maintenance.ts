@@ -1,0 +1,121 @@
+/**
+ * Enables and disables the maintenance of a broker. The check and the reservation are one decision, so two clients cannot both
+ * rely on the replicas that the other one is about to stop. `maintenance-progress.ts` moves the leaderships.
+ */
+
+import { ErrorCode } from "../../base/error-code.ts";
+import { Refusal } from "../../base/refusal.ts";
+import type { Steps } from "../../base/steps.ts";
+import type { NewRecord } from "../../protocol/metadata-record.ts";
+import { type Decision, responseOnly } from "../model/decision.ts";
+import type { BrokerMaintenance, BrokerState, MetadataView } from "../model/metadata-view.ts";
+import { absentBrokers, isOkToStop, StopCheck } from "./stop-check.ts";
+
+/** In characters. */
+export const MAX_HOLDER_LENGTH = 200;
+
+interface Enable {
+  readonly what: "enable";
+  readonly brokerId: number;
+  readonly holder: string;
+  readonly allowsUnavoidable: boolean;
+  /** Skips the check of the partitions. */
+  readonly isForced: boolean;
+}
+
+interface Disable {
+  readonly what: "disable";
+  readonly brokerId: number;
+  /** Null ends the maintenance of any holder. */
+  readonly holder: string | null;
+  /** Does not wait until the broker is in sync. */
+  readonly isForced: boolean;
+}
+
+/** Repeating a change has no further effect. */
+export type MaintenanceChange = Enable | Disable;
+
+interface MaintenanceContext {
+  /** Says which voters are Apache controllers; null if none is. */
+  readonly mixedQuorum: string | null;
+  isOverdue(broker: BrokerState): boolean;
+}
+
+export const RESTART_ADVICE =
+  "Run `quorate broker ok-to-stop <id> --wait` before each restart instead, from one script at a time. The controlled shutdown of the broker moves its leaderships.";
+
+/**
+ * Responds with the broker after the change. Error codes: BROKER_ID_NOT_REGISTERED, OPERATION_NOT_ATTEMPTED (a later attempt can
+ * succeed), POLICY_VIOLATION (waiting does not help).
+ */
+export function* decideMaintenance(
+  change: MaintenanceChange,
+  view: MetadataView,
+  context: MaintenanceContext,
+): Steps<Decision<BrokerState | Refusal>> {
+  const broker = view.broker(change.brokerId);
+  if (broker === null) {
+    return responseOnly(
+      new Refusal(ErrorCode.BROKER_ID_NOT_REGISTERED, `Broker ${change.brokerId} cannot be found.`),
+    );
+  }
+  const { brokerId, maintenance } = broker;
+  if (maintenance !== undefined && change.holder !== null && change.holder !== maintenance.holder) {
+    const message = `Broker ${brokerId} is in maintenance for "${maintenance.holder}". Wait for its end. If that client has failed, start the broker and run \`quorate broker maintenance disable ${brokerId}\`.`;
+    return responseOnly(new Refusal(ErrorCode.OPERATION_NOT_ATTEMPTED, message));
+  }
+  if (change.what === "disable") {
+    if (maintenance === undefined || maintenance.state === "returning") return responseOnly(broker);
+    return withMaintenance(broker, {
+      ...maintenance,
+      state: change.isForced ? "returning" : "recovering",
+    });
+  }
+  if (context.mixedQuorum !== null) {
+    const message = `${context.mixedQuorum}, which would ignore a maintenance. ${RESTART_ADVICE}`;
+    return responseOnly(new Refusal(ErrorCode.POLICY_VIOLATION, message));
+  }
+  if (maintenance?.state === "draining" || maintenance?.state === "drained")
+    return responseOnly(broker);
+  const refusal = change.isForced ? null : yield* checking(change, view, context);
+  if (refusal !== null) return responseOnly(refusal);
+  return withMaintenance(broker, { state: "draining", holder: change.holder });
+}
+
+/** The refusal names no topics, because the caller may lack the permission to describe them. */
+function* checking(
+  { brokerId, allowsUnavoidable }: Enable,
+  view: MetadataView,
+  { isOverdue }: MaintenanceContext,
+): Steps<Refusal | null> {
+  const absentIds = absentBrokers(view, isOverdue).map((absent) => absent.brokerId);
+  const check = new StopCheck(view, [brokerId], absentIds);
+  for (const at of view.partitionsOfBroker(brokerId)) {
+    check.examine(at);
+    yield;
+  }
+  const { counts } = check;
+  if (isOkToStop(counts, allowsUnavoidable)) return null;
+  const effects = `Stopping broker ${brokerId} would take partitions offline (${counts.offline}) or below min ISR (${counts["under-min-isr"]}). \`quorate broker ok-to-stop ${brokerId}\` names them.`;
+  if (counts.unavoidable === 0 || allowsUnavoidable)
+    return new Refusal(ErrorCode.OPERATION_NOT_ATTEMPTED, effects);
+  const remedy = `Waiting does not help ${counts.unavoidable} of them. Add replicas, or set allow_unavoidable.`;
+  return new Refusal(ErrorCode.POLICY_VIOLATION, `${effects} ${remedy}`);
+}
+
+function withMaintenance(
+  broker: BrokerState,
+  maintenance: BrokerMaintenance,
+): Decision<BrokerState> {
+  if (maintenance.state === broker.maintenance?.state) return responseOnly(broker);
+  const records = [maintenanceRecord(broker.brokerId, maintenance.state, maintenance.holder)];
+  return { records, atomic: true, response: { ...broker, maintenance } };
+}
+
+export function maintenanceRecord(
+  brokerId: number,
+  state: BrokerMaintenance["state"] | "ended",
+  holder: string,
+): NewRecord {
+  return { type: "brokerMaintenance", version: 0, data: { brokerId, state, holder } };
+}

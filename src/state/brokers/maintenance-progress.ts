@@ -1,0 +1,158 @@
+/**
+ * Takes each maintenance from one state to the next, in steps that respect the work budget. The state is in the log. The progress
+ * within a state is in memory, and a new active controller begins that state again.
+ */
+
+import { SeededMap } from "../../base/seeded-keys.ts";
+import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
+import { withCause } from "../../protocol/batch-cause.ts";
+import type { NewRecord } from "../../protocol/metadata-record.ts";
+import {
+  type BrokerState,
+  FIRST_PARTITION,
+  type MetadataView,
+  NO_LEADER,
+  type PartitionPosition,
+  type PartitionState,
+} from "../model/metadata-view.ts";
+import { isActive, isDirectoryOnline } from "../partitions/leader-election.ts";
+import { partitionChange } from "../partitions/partition-change.ts";
+import { partitionStep } from "../partitions/partition-steps.ts";
+import { TopicRuleCache } from "../partitions/topic-rules.ts";
+import type { ReadonlyBrokerSessions } from "./broker-sessions.ts";
+import { balanceLeaders } from "./decide-leader-balance.ts";
+import { maintenanceRecord } from "./decide-maintenance.ts";
+
+/** One pass over the partitions of a broker. */
+interface Pass {
+  /** The broker at the start of the pass. */
+  readonly broker: BrokerState;
+  /** Null after the last partition. */
+  from: PartitionPosition | null;
+  /** The offset that heartbeats have to report before the state can end; null until it is known. */
+  awaitedOffset: number | null;
+}
+
+/** The records of a step, possibly none; or that the state waits for brokers; or that it is complete. */
+type Step = readonly NewRecord[] | "waiting" | "complete";
+
+const NEXT_STATES = { draining: "drained", recovering: "returning", returning: "ended" } as const;
+
+/** True when the next state follows without a request. */
+export function isMaintenanceChanging({ maintenance }: BrokerState): boolean {
+  return maintenance !== undefined && maintenance.state !== "drained";
+}
+
+export class MaintenanceProgress {
+  readonly #sessions: ReadonlyBrokerSessions;
+  readonly #budget: WorkBudget;
+  #passes = new SeededMap<number, Pass>();
+
+  constructor(sessions: ReadonlyBrokerSessions, budget: WorkBudget) {
+    this.#sessions = sessions;
+    this.#budget = budget;
+  }
+
+  /** Returns the records of the next step, possibly none. After "waiting" only a heartbeat or a change of an ISR allows progress. */
+  step(view: MetadataView): readonly NewRecord[] | "waiting" | "idle" {
+    const passes = view
+      .brokers()
+      .filter(isMaintenanceChanging)
+      .map((broker) => this.#passOf(broker));
+    this.#passes = new SeededMap(passes.map((pass) => [pass.broker.brokerId, pass] as const));
+    for (const pass of passes) {
+      const { brokerId, maintenance } = pass.broker;
+      if (maintenance === undefined || maintenance.state === "drained") continue;
+      const { state, holder } = maintenance;
+      const step = this.#continue(state, view, pass);
+      if (step === "complete") return [maintenanceRecord(brokerId, NEXT_STATES[state], holder)];
+      if (step === "waiting") continue;
+      return withCause({ records: step }, { reason: `maintenance-${state}`, brokerId }).records;
+    }
+    return passes.length === 0 ? "idle" : "waiting";
+  }
+
+  #passOf(broker: BrokerState): Pass {
+    const pass = this.#passes.get(broker.brokerId);
+    const isCurrent =
+      pass?.broker.epoch === broker.epoch &&
+      pass.broker.fenced === broker.fenced &&
+      pass.broker.maintenance?.state === broker.maintenance?.state;
+    return isCurrent ? pass : { broker, from: FIRST_PARTITION, awaitedOffset: null };
+  }
+
+  #continue(state: keyof typeof NEXT_STATES, view: MetadataView, pass: Pass): Step {
+    switch (state) {
+      case "draining":
+        return this.#drain(view, pass);
+      case "recovering":
+        return this.#awaitIsrs(view, pass);
+      case "returning":
+        return this.#returnLeaderships(view, pass);
+    }
+  }
+
+  /** One pass suffices: every later change of a partition, such as a larger ISR, also replaces a leader in maintenance. */
+  #drain(view: MetadataView, pass: Pass): Step {
+    if (pass.from === null) return this.#awaitHeartbeats(view, pass, view.brokers());
+    const { brokerId } = pass.broker;
+    const rules = new TopicRuleCache(view);
+    const partitions = view.partitionsOfBroker(brokerId, pass.from);
+    const { records, next } = partitionStep(partitions, { budget: this.#budget }, (at) => {
+      const { topicId, partitionIndex, partition } = at;
+      if (partition.leader !== brokerId) return null;
+      return partitionChange(
+        partition,
+        { topicId, partitionIndex },
+        rules.changeRules(topicId, partition),
+      );
+    });
+    pass.from = next;
+    return records;
+  }
+
+  #awaitIsrs(view: MetadataView, pass: Pass): Step {
+    const { broker } = pass;
+    // A killed process stays in its ISRs until it is fenced, so they prove nothing without a new heartbeat.
+    const isRunning = this.#awaitHeartbeats(view, pass, [broker]) === "complete";
+    if (!isRunning || !isActive(view, broker.brokerId)) return "waiting";
+    let isFirst = true;
+    for (const at of view.partitionsOfBroker(broker.brokerId, pass.from ?? undefined)) {
+      pass.from = at;
+      if (isCatchingUp(view, at.partition, broker.brokerId)) return "waiting";
+      if (this.#budget.isSpent && !isFirst) return [];
+      this.#budget.spend(WorkCost.PARTITION);
+      isFirst = false;
+    }
+    return "complete";
+  }
+
+  #returnLeaderships(view: MetadataView, pass: Pass): Step {
+    if (pass.from === null) return "complete";
+    const { brokerId } = pass.broker;
+    const cursor = { group: brokerId, from: pass.from };
+    const { records, next } = balanceLeaders(view, {
+      cursor,
+      budget: this.#budget,
+      brokerIds: [brokerId],
+    });
+    pass.from = next?.from ?? null;
+    return records;
+  }
+
+  /** Complete when the active ones of the brokers have applied the log as it was at the first call. */
+  #awaitHeartbeats(view: MetadataView, pass: Pass, brokers: readonly BrokerState[]): Step {
+    pass.awaitedOffset ??= view.offset;
+    return this.#sessions.lowestActiveOffset(brokers) >= pass.awaitedOffset
+      ? "complete"
+      : "waiting";
+  }
+}
+
+/** False also for a replica that cannot catch up, and for one that a reassignment is still copying. */
+function isCatchingUp(view: MetadataView, partition: PartitionState, brokerId: number): boolean {
+  const { leader, isr, addingReplicas } = partition;
+  if (leader === NO_LEADER || isr.includes(brokerId) || addingReplicas.includes(brokerId))
+    return false;
+  return isDirectoryOnline(view, partition, brokerId);
+}

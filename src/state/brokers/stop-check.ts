@@ -1,0 +1,99 @@
+/** The rule of `ok-to-stop` and of maintenance: what happens to a partition if some brokers stop now. */
+
+import { SeededSet } from "../../base/seeded-keys.ts";
+import {
+  type BrokerState,
+  isInMaintenance,
+  type MetadataView,
+  NO_LEADER,
+  type PartitionAt,
+} from "../model/metadata-view.ts";
+import { isActive } from "../partitions/leader-election.ts";
+import { MinIsr } from "../partitions/min-isr.ts";
+
+/** A broker whose replicas do not count, although ISRs may still list it. */
+export interface AbsentBroker {
+  readonly brokerId: number;
+  readonly reason: "maintenance" | "fenced" | "stopping" | "silent";
+  /** Of its maintenance. */
+  readonly holder: string | null;
+}
+
+export interface StopRisk {
+  readonly effect: "offline" | "under-min-isr";
+  /** True if the effect would be the same with all other replicas in sync, so that waiting does not help. */
+  readonly isUnavoidable: boolean;
+  /** The members of the ISR that would continue to run. */
+  readonly remainingIsr: readonly number[];
+  readonly minIsr: number;
+}
+
+/** The partitions with each effect. `unavoidable` is a part of their sum. */
+export type RiskCounts = Record<StopRisk["effect"] | "unavoidable", number>;
+
+/** The brokers that count as stopped. `isOverdue` reports missing heartbeats: a dead broker stays in its ISRs until it is fenced. */
+export function absentBrokers(
+  view: MetadataView,
+  isOverdue: (broker: BrokerState) => boolean,
+): AbsentBroker[] {
+  function reasonOf(broker: BrokerState): AbsentBroker["reason"] | null {
+    if (isInMaintenance(broker)) return "maintenance";
+    if (broker.fenced) return "fenced";
+    if (!isActive(view, broker.brokerId)) return "stopping";
+    return isOverdue(broker) ? "silent" : null;
+  }
+  return view.brokers().flatMap((broker) => {
+    const reason = reasonOf(broker);
+    const holder = broker.maintenance?.holder ?? null;
+    return reason === null ? [] : { brokerId: broker.brokerId, reason, holder };
+  });
+}
+
+export class StopCheck {
+  readonly counts: RiskCounts = { offline: 0, "under-min-isr": 0, unavoidable: 0 };
+  readonly #view: MetadataView;
+  readonly #minIsr: MinIsr;
+  readonly #stopping: SeededSet<number>;
+  readonly #absent: SeededSet<number>;
+
+  constructor(view: MetadataView, stoppingIds: readonly number[], absentIds: readonly number[]) {
+    this.#view = view;
+    this.#minIsr = new MinIsr(view);
+    this.#stopping = new SeededSet(stoppingIds);
+    this.#absent = new SeededSet([...stoppingIds, ...absentIds]);
+  }
+
+  /** Returns the risk for a partition, and adds it to `counts`. The ELR does not count: its members acknowledge no writes. */
+  examine(at: PartitionAt): StopRisk | null {
+    if (!this.#isAffected(at)) return null;
+    const { isr, replicas } = at.partition;
+    const minIsr = this.#minIsr.of(at);
+    const remainingIsr = isr.filter((id) => !this.#absent.has(id));
+    const effect = effectOf(remainingIsr, minIsr);
+    if (effect === null) return null;
+    const otherReplicas = replicas.filter((id) => !this.#stopping.has(id));
+    const isUnavoidable = effectOf(otherReplicas, minIsr) === effect;
+    this.counts[effect] += 1;
+    if (isUnavoidable) this.counts.unavoidable += 1;
+    return { effect, isUnavoidable, remainingIsr, minIsr };
+  }
+
+  #isAffected(at: PartitionAt): boolean {
+    const { leader, isr, replicas } = at.partition;
+    if (leader === NO_LEADER) return false;
+    if (isr.some((id) => this.#stopping.has(id))) return true;
+    // Producers of a partition below its minimum wait for the replicas that are catching up.
+    const isCatchingUp = replicas.some((id) => this.#stopping.has(id) && isActive(this.#view, id));
+    return isCatchingUp && isr.length < this.#minIsr.of(at);
+  }
+}
+
+function effectOf(inSync: readonly number[], minIsr: number): StopRisk["effect"] | null {
+  if (inSync.length === 0) return "offline";
+  return inSync.length < minIsr ? "under-min-isr" : null;
+}
+
+/** Whether the brokers may stop. */
+export function isOkToStop(counts: RiskCounts, allowsUnavoidable: boolean): boolean {
+  return counts.offline + counts["under-min-isr"] === (allowsUnavoidable ? counts.unavoidable : 0);
+}

@@ -1,0 +1,77 @@
+/** Compares the ISRs of partitions with min.insync.replicas, below which brokers refuse producers with acks=all. */
+
+import type { Uuid } from "../../base/uuid.ts";
+import { effectiveTopicConfig } from "../configs/effective-config.ts";
+import {
+  FIRST_PARTITION,
+  type MetadataView,
+  NO_LEADER,
+  type PartitionAt,
+  type PartitionPosition,
+} from "../model/metadata-view.ts";
+import { isUnderReplicated } from "../table/partition-mark.ts";
+import { isBefore } from "./partition-steps.ts";
+
+export const MIN_ISR_CONFIG = "min.insync.replicas";
+
+/** Neither applies to an offline partition, or to one whose replicas are all in sync. */
+export type MinIsrState = "at-min-isr" | "under-min-isr";
+
+export type MinIsrCounts = Record<MinIsrState, number>;
+
+/** Caches the config of the last topic, for a pass over partitions topic by topic. */
+export class MinIsr {
+  readonly #view: MetadataView;
+  #last: { readonly topicId: Uuid; readonly configured: number } | null = null;
+
+  constructor(view: MetadataView) {
+    this.#view = view;
+  }
+
+  /** The value that the leader applies: the config, but at most the number of replicas, including those that are being added. */
+  of({ topicId, partition }: Pick<PartitionAt, "topicId" | "partition">): number {
+    if (this.#last?.topicId !== topicId) {
+      const name = this.#view.topicById(topicId)?.name ?? "";
+      const value = Number(effectiveTopicConfig(this.#view, name, MIN_ISR_CONFIG));
+      // Brokers' values are not validated when they are set.
+      this.#last = { topicId, configured: Number.isInteger(value) ? Math.max(value, 1) : 1 };
+    }
+    return Math.min(this.#last.configured, partition.replicas.length);
+  }
+
+  stateOf(at: Pick<PartitionAt, "topicId" | "partition">): MinIsrState | null {
+    const { leader, isr, replicas } = at.partition;
+    if (leader === NO_LEADER || isr.length >= replicas.length) return null;
+    const minimum = this.of(at);
+    if (isr.length < minimum) return "under-min-isr";
+    return isr.length === minimum && isUnderReplicated(at.partition) ? "at-min-isr" : null;
+  }
+}
+
+/**
+ * The partitions that can have a `MinIsrState`, in the form of `searchMarked`. These states have no index, because a change of one
+ * config would have to rewrite it. A replica that is being added can raise the minimum, so reassignments are searched too.
+ */
+export function* searchIncompleteIsrs(
+  view: MetadataView,
+  from = FIRST_PARTITION,
+): Iterable<PartitionAt | PartitionPosition> {
+  const moving = view.searchMarked("reassigning", from)[Symbol.iterator]();
+  let next = moving.next();
+  function* movingBefore(end: PartitionPosition | null) {
+    for (; next.done !== true; next = moving.next()) {
+      const at = next.value;
+      if (!("partition" in at)) yield at;
+      else if (end !== null && !isBefore(at, end)) return;
+      // The other search finds this partition. Its position lets the caller pause.
+      else if (isUnderReplicated(at.partition))
+        yield { topicId: at.topicId, partitionIndex: at.partitionIndex };
+      else yield at;
+    }
+  }
+  for (const at of view.searchMarked("under-replicated", from)) {
+    if ("partition" in at && next.done !== true) yield* movingBefore(at);
+    yield at;
+  }
+  yield* movingBefore(null);
+}
