@@ -69,8 +69,7 @@ export function hasEveryCommit(databasePath: string): boolean {
   const index = readFileSync(indexPath);
   if (index.length < FRAME_COUNT_POSITION + 4) return false;
   const frameCount = index[`readUInt32${endianness()}`](FRAME_COUNT_POSITION);
-  const file = openSync(logPath, "r");
-  try {
+  return withFile(logPath, "r", (file) => {
     const header = readHeader(file);
     if (header === null) return false;
     for (const frame of framesOf(file, header)) {
@@ -78,9 +77,7 @@ export function hasEveryCommit(databasePath: string): boolean {
       if (frame.number === frameCount) return true;
     }
     return false;
-  } finally {
-    closeSync(file);
-  }
+  });
 }
 
 /**
