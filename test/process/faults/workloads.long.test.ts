@@ -1,6 +1,7 @@
 /** Longer runs on real processes. `npm run faults` runs any size. */
 
 import { expect, test, vi } from "vitest";
+import { FAULTS } from "./driver/faults.ts";
 import { runWorkload } from "./driver/run-workload.ts";
 import { damageWorkload } from "./workloads/damage.ts";
 import { httpWorkload } from "./workloads/http.ts";
@@ -14,6 +15,7 @@ vi.setConfig({ testTimeout: 30 * 60_000 });
 test("topics stay linearizable through 70 faults", async () => {
   const report = await runWorkload(linearizableWorkload(), { seed, faults: 70, minWrites: 500 });
   expect(report.violations, `the evidence is in ${report.evidence}`).toEqual([]);
+  expect(new Set(report.faults)).toEqual(new Set(Object.keys(FAULTS)));
 });
 
 test("32 HTTP clients and 100 subscribers lose nothing in 13 faults", async () => {

@@ -1,18 +1,10 @@
-/** Short runs on real processes, with each fault of a workload at least once. */
+/** A short run on real processes, with each fault of the workload at least once. */
 
 import { expect, test } from "vitest";
-import { FAULTS } from "../../process/faults/driver/faults.ts";
 import { runWorkload } from "../../process/faults/driver/run-workload.ts";
 import { HTTP_FAULTS, httpWorkload } from "../../process/faults/workloads/http.ts";
-import { linearizableWorkload } from "../../process/faults/workloads/linearizable.ts";
 
 const seed = 20261127;
-
-test("topics stay linearizable while controllers are killed, frozen and restarted", async () => {
-  const report = await runWorkload(linearizableWorkload(), { seed, minWrites: 200 });
-  expect(report.violations, `the evidence is in ${report.evidence}`).toEqual([]);
-  expect(new Set(report.faults)).toEqual(new Set(Object.keys(FAULTS)));
-});
 
 test("HTTP clients and subscribers lose nothing in failovers, and no change is made twice", async () => {
   const subscribers = 20;
