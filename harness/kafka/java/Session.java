@@ -396,6 +396,12 @@ final class Traffic {
         await(assigned);
         var producer = new KafkaProducer<>(
             Map.<String, Object>of("bootstrap.servers", brokers), new StringSerializer(), new StringSerializer());
+        // A partition that does not know the producer accepts any sequence number. If a fault lets the second batch overtake
+        // the first one, the first one is refused until it expires.
+        for (int partition = 0; partition < partitions; partition++) {
+            send(producer);
+        }
+        producer.flush();
         Executors.newSingleThreadScheduledExecutor()
             .scheduleWithFixedDelay(reportingCrash(() -> send(producer)), 0, intervalMs, TimeUnit.MILLISECONDS);
         return this;
