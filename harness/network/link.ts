@@ -49,12 +49,15 @@ export class Link {
     }
   }
 
-  /** Sends a TCP reset to both ends of every connection, and returns the number of connections. */
-  reset(): number {
-    const { size } = this.#connections;
+  /** Sends a TCP reset to both ends of every connection. */
+  reset(): void {
     for (const connection of this.#connections) connection.reset();
     this.#connections.clear();
-    return size;
+  }
+
+  /** Closes every connection in an orderly way at both ends, as a proxy does when it restarts. */
+  end(): void {
+    for (const connection of this.#connections) connection.end();
   }
 
   close(): void {
@@ -108,6 +111,12 @@ class Connection {
     this.silence();
     resetSocket(this.#client);
     if (this.#server !== undefined) resetSocket(this.#server);
+  }
+
+  end(): void {
+    this.silence();
+    this.#client.end();
+    this.#server?.end();
   }
 
   #forward(from: Socket, to: Socket, onClosed: () => void): void {

@@ -38,6 +38,7 @@ export async function startUnderMiniflare({
     ports,
     brokerProperties: {},
     http: { url, token },
+    metricsUrls: [`${url}/metrics`],
     lines,
     restartInspected: null,
     async openRoute(address) {

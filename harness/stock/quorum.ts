@@ -32,6 +32,8 @@ export interface Quorum extends KafkaSide {
   readonly brokerProperties: Properties;
   /** The HTTP API, with the token of an administrator if it needs one. Null for Apache. */
   readonly http: { readonly url: string; readonly token?: string } | null;
+  /** Together they have the metrics of all controllers. Empty for Apache. */
+  readonly metricsUrls: readonly string[];
   /** The log lines of all runs of the controllers, oldest first. Empty for Apache. */
   readonly lines: readonly Readonly<Record<string, unknown>>[];
   /** Makes the controllers reachable at their ports on a loopback address. */

@@ -19,6 +19,7 @@ const QUORUMS = { machines: startOnMachines, miniflare: startUnderMiniflare, apa
 const FIRST_BROKER_ID = 11;
 const TIMEOUT_MS = 300_000;
 const POLL_MS = 250;
+const WATCHED = /^quorate_brokers_watched\S* (\d+)$/gm;
 
 /** The topic of the producer and the consumer. It has three replicas and `min.insync.replicas=2`. */
 export const TRAFFIC_TOPIC = "traffic";
@@ -153,6 +154,20 @@ export class StockCluster {
     await waitUntil(what, TIMEOUT_MS, check, POLL_MS);
   }
 
+  /** Waits until Quorate would fence `count` brokers early if they crashed; by default all that run. */
+  async untilWatched(count = this.brokers.filter(({ isAlive }) => isAlive).length): Promise<void> {
+    const { http, metricsUrls } = this.quorum;
+    const headers = http?.token === undefined ? {} : { authorization: `Bearer ${http.token}` };
+    const check = async (): Promise<boolean> => {
+      for (const url of metricsUrls) {
+        const metrics = await (await fetch(url, { headers })).text();
+        if ([...metrics.matchAll(WATCHED)].some(([, value]) => Number(value) >= count)) return true;
+      }
+      return false;
+    };
+    await waitUntil(`${count} brokers are watched`, TIMEOUT_MS, check, 2 * POLL_MS);
+  }
+
   untilInSync(): Promise<void> {
     return this.until("all replicas are in sync", (image) =>
       [...image.partitions()].every(
@@ -161,8 +176,9 @@ export class StockCluster {
     );
   }
 
-  /** Starts the brokers that do not run, and waits until all replicas are in sync and the preferred ones lead. */
+  /** Starts the controllers and brokers that do not run, and waits until all replicas are in sync and the preferred ones lead. */
   async recover(): Promise<void> {
+    for (const member of this.quorum.members) if (member.pid === null) await member.start();
     for (const broker of this.brokers) if (!broker.isAlive) await broker.start();
     for (const broker of this.brokers) await broker.waitRunning(TIMEOUT_MS);
     await this.untilInSync();

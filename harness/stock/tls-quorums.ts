@@ -53,7 +53,9 @@ export async function startOnMachines({
   });
   const ports = controllers.map(({ port }) => port);
   const http = { url: controllers[0].baseUrl };
-  return { name: "quorate", clusterId, http, lines, ...(await startAll(processes, ports, tls)) };
+  const metricsUrls = controllers.map(({ baseUrl }) => `${baseUrl}/metrics`);
+  const started = await startAll(processes, ports, tls);
+  return { name: "quorate", clusterId, http, metricsUrls, lines, ...started };
 }
 
 /** Starts three Apache controllers, and does not wait until they serve requests. */
@@ -71,7 +73,7 @@ export async function startApache({ folder, release, properties }: QuorumOptions
     ports,
   );
   const started = await startAll(controllers, ports, tls);
-  return { name: "apache", clusterId, http: null, lines: [], ...started };
+  return { name: "apache", clusterId, http: null, metricsUrls: [], lines: [], ...started };
 }
 
 function advertise(port: number): Properties {
@@ -99,7 +101,7 @@ async function startAll(
   processes: readonly Process[],
   ports: readonly number[],
   { secureContext, properties }: ReturnType<typeof createTls>,
-): Promise<Omit<Quorum, "name" | "clusterId" | "http" | "lines">> {
+): Promise<Omit<Quorum, "name" | "clusterId" | "http" | "metricsUrls" | "lines">> {
   const plainPorts = await freePorts(ports.length);
   const forwarders = await Promise.all(
     ports.map((port, index) =>
