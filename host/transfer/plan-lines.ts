@@ -4,6 +4,7 @@ import { levelName } from "../../src/state/features/metadata-version.ts";
 import type { MetadataView } from "../../src/state/model/metadata-view.ts";
 import { tableLines } from "../output/table.ts";
 import { configNotes, invalidConfigs } from "./config-notes.ts";
+import { operationNotes } from "./operation-notes.ts";
 import type { ReplayedCopy } from "./replay.ts";
 import type { MetadataCopy } from "./sources/metadata-copy.ts";
 
@@ -19,7 +20,7 @@ export function describeSource(
     return [use, node?.id ?? "-", end.endOffset, end.epoch, highestEpoch, path];
   });
   const notes = new Set(copies.flatMap((copy) => copy.notes ?? []));
-  for (const note of configNotes(view)) notes.add(note);
+  for (const note of [...configNotes(view), ...operationNotes(view)]) notes.add(note);
   for (const { sentence } of invalidConfigs(replayed)) notes.add(sentence);
   if (id.endOffset > selected.end.endOffset) notes.add("An open metadata transaction is aborted.");
   if (view.delegationTokenCount() > 0) {

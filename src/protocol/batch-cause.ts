@@ -14,6 +14,8 @@ export interface BatchCause {
   readonly principal?: string;
   /** Kafka's name of the API. */
   readonly request?: string;
+  /** For example "the decommission of broker 3". */
+  readonly operation?: string;
 }
 
 /** A NoOpRecord to write with a cause. */
@@ -31,6 +33,7 @@ export const causeCarrier = schema("NoOpRecord", "0", "0+", {
   sinceContactMs: int32("0+", { tag: 1003, default: -1 }),
   principal: string("0+", { tag: 1004 }),
   request: string("0+", { tag: 1005 }),
+  operation: string("0+", { tag: 1006 }),
 });
 
 export function causeRecord(cause: BatchCause): CauseRecord {

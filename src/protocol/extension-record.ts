@@ -11,6 +11,8 @@ import { decodeFrom, encodeInto } from "./codec.ts";
 import { brokerMaintenanceRecord } from "./records/brokers/broker-maintenance-record.ts";
 import { forgetAnswersRecord } from "./records/idempotency/forget-answers-record.ts";
 import { rememberedAnswerRecord } from "./records/idempotency/remembered-answer-record.ts";
+import { operationRecord } from "./records/operations/operation-record.ts";
+import { operationTargetsRecord } from "./records/operations/operation-targets-record.ts";
 import { accessTokenRecord } from "./records/security/access-token-record.ts";
 import { removeAccessTokenRecord } from "./records/security/remove-access-token-record.ts";
 import { bytes, type Decoded, type Init, type Schema, schema } from "./schema/schema.ts";
@@ -20,6 +22,8 @@ export const EXTENSION_RECORDS = {
   removeAccessToken: { key: 2, schema: removeAccessTokenRecord },
   rememberedAnswer: { key: 3, schema: rememberedAnswerRecord },
   forgetAnswers: { key: 4, schema: forgetAnswersRecord },
+  operation: { key: 5, schema: operationRecord },
+  operationTargets: { key: 6, schema: operationTargetsRecord },
   brokerMaintenance: { key: 10, schema: brokerMaintenanceRecord },
 } as const;
 

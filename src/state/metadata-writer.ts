@@ -190,6 +190,9 @@ const APPLIERS: Appliers = {
   removeDelegationToken: ({ edits }, { tokenId }) => removeDelegationToken(edits, tokenId),
   zkMigrationState: ({ edits }, _data, record) => edits.set(RowKeys.zkMigration, recordRow, record),
   noOp: () => {},
+  operation: ({ edits }, _data, record) => edits.set(RowKeys.operation, recordRow, record),
+  operationTargets: ({ edits }, { page, targets }, record) =>
+    edits.set(RowKeys.operationTargets(page), recordRow, targets.length === 0 ? null : record),
   accessToken: ({ edits }, _data, record) => putAccessToken(edits, record),
   removeAccessToken: ({ edits }, { tokenId }) => removeAccessToken(edits, tokenId),
   rememberedAnswer: ({ edits }, _data, record) => storeResponse(edits, record),

@@ -22,6 +22,8 @@ const ROW_GROUPS: { readonly [N in Exclude<RecordName, "config">]: RowGroup | nu
   removeAccessControlEntry: "acls",
   delegationToken: "delegation-tokens",
   removeDelegationToken: "delegation-tokens",
+  operation: "operation",
+  operationTargets: null,
   topic: null,
   partition: null,
   partitionChange: null,

@@ -2,6 +2,8 @@
 
 import type { ExtensionRecord } from "../../src/protocol/extension-record.ts";
 
+const PARTITION = { topicId: "TopicAAAAAAAAAAAAAAAAA", partitionIndex: 1 };
+
 export const OWN_RECORDS_OF_EACH_TYPE: readonly ExtensionRecord[] = [
   {
     type: "accessToken",
@@ -16,6 +18,43 @@ export const OWN_RECORDS_OF_EACH_TYPE: readonly ExtensionRecord[] = [
       previousSecretHash: new Uint8Array(32).fill(2),
       previousExpirationTimestamp: 1_700_000_600_000n,
     },
+  },
+  {
+    type: "operation",
+    version: 0,
+    data: {
+      operationId: "OperationAAAAAAAAAAAAA",
+      kind: "decommission",
+      description: "the decommission of broker 3",
+      brokerIds: [3],
+      topicId: PARTITION.topicId,
+      replicationFactor: 2,
+      targetPages: 1,
+      principal: "User:alice",
+      startedMs: 1_700_000_000_000,
+      endedMs: -1,
+      state: "paused",
+      pauseReason: "User:alice has paused the operation.",
+      epoch: 7,
+      rateBytesPerSecond: 2 ** 40,
+      maxMovesPerBroker: 5,
+      destinationIds: [1, 2],
+      leavingBrokerIds: [3],
+      finishedMoves: 4,
+      waitingMoves: 1,
+      moves: [{ ...PARTITION, from: [3], to: [1], isLastStep: true, startedMs: 1_700_000_001_000 }],
+      throttledTopics: [
+        { topicId: PARTITION.topicId, isLeader: true, entries: ["1:3"], wasSet: true },
+      ],
+      throttledBrokers: [{ brokerId: 3, isLeader: true, value: "1099511627776", previous: "1000" }],
+      blockedCount: 1,
+      blockers: [{ ...PARTITION, reason: "Broker 2 is fenced." }],
+    },
+  },
+  {
+    type: "operationTargets",
+    version: 0,
+    data: { page: 1, targets: [{ ...PARTITION, replicas: [1, 2] }] },
   },
   { type: "removeAccessToken", version: 0, data: { tokenId: "AbCdEfGhIjK_" } },
   {

@@ -9,6 +9,7 @@ import { type ControllerFile, readDocument } from "../../controller/controller-f
 import { completeWhileStopped, whileStopped } from "../../controller/recovered-directory.ts";
 import { readMetaProperties } from "../../storage/data/meta-properties.ts";
 import { hasApacheLog, isMetadataDirectory } from "../../storage/data/metadata-directory.ts";
+import { operationNotes } from "../operation-notes.ts";
 import { type ReplayedCopy, replay } from "../replay.ts";
 import { storageOf, writeKafkaLog } from "../replica-storage.ts";
 import { readDataFolder } from "../sources/data-folder.ts";
@@ -129,5 +130,6 @@ function planLines(file: ControllerFile, copy: MetadataCopy, replayed: ReplayedC
     `Kept: epoch ${election?.leaderEpoch}, ${vote}, the log from offset ${startOffset} to ${end.endOffset}, ${snapshot === null ? "no snapshot" : `snapshot ${snapshot.id.endOffset}`}`,
     `Apache must support: ${levelsOf(replayed).map(levelText).join(", ")}`,
     ...losses.map((loss) => `Lost: ${loss}`),
+    ...operationNotes(replayed.view).map((note) => `Note: ${note}`),
   ];
 }

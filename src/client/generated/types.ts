@@ -913,6 +913,8 @@ export interface Cause {
   readonly principal?: string | undefined;
   /** The name of a Kafka API. */
   readonly request?: string | undefined;
+  /** For example: the decommission of broker 3. */
+  readonly operation?: string | undefined;
 }
 
 /** How a voter set differs from the previous one. */

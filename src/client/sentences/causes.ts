@@ -83,6 +83,7 @@ export function electionReason(cause: Cause | undefined): string | null {
 /** "User:alice sent CreateTopics over HTTP"; null if no request is recorded. */
 export function requestReason(cause: Cause | undefined): string | null {
   if (cause?.principal === undefined) return null;
+  if (cause.operation !== undefined) return `${cause.principal} started ${cause.operation}`;
   const transport = cause.reason === "http-request" ? "HTTP" : "the Kafka protocol";
   return `${cause.principal} sent ${cause.request ?? "a request"} over ${transport}`;
 }

@@ -25,7 +25,8 @@ export interface LogEvent {
   readonly recordCount: number;
 }
 
-const BOOKKEEPING = /^(NO_OP|REMEMBERED_ANSWER|FORGET_ANSWERS|(BEGIN|END)_TRANSACTION)_RECORD$/;
+const BOOKKEEPING =
+  /^(NO_OP|REMEMBERED_ANSWER|FORGET_ANSWERS|OPERATION_TARGETS|(BEGIN|END)_TRANSACTION)_RECORD$/;
 const PARTS_OF_TOPIC = /^(PARTITION|CONFIG)_RECORD$/;
 /** Shorter runs of similar batches stay separate events. */
 const MIN_FOLDED_BATCHES = 10;
@@ -144,7 +145,7 @@ function describe(summary: BatchSummary): Described {
   const similarKey =
     kind === "other"
       ? null
-      : [cause?.reason, cause?.principal, ...[...groups.keys()].sort()].join();
+      : [cause?.reason, cause?.principal, cause?.operation, ...[...groups.keys()].sort()].join();
   return { summary, event, runKey: broker?.text ?? (kind === "election" ? null : similarKey) };
 }
 
@@ -169,7 +170,7 @@ function sentenceOf(
   if (effects !== "") {
     const prefix =
       cause?.reason === "leader-balance" ? "leadership returned to the preferred replicas" : null;
-    return { kind: "partition", text: joined(prefix, effects) };
+    return { kind: "partition", text: joined(cause?.operation ?? prefix, effects) };
   }
   if (groups.has("TOPIC_RECORD")) {
     const partitions = groups.get("PARTITION_RECORD");

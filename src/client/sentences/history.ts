@@ -187,8 +187,22 @@ function writtenReasons(entry: HistoryEntry, broker: BrokerEvent | null): Reason
     broker?.text,
     broker?.action === "session-expired" ? silenceReason(cause) : null,
     PERIODIC_TASKS[cause?.reason ?? ""],
+    operationReason(entry),
     requestReason(cause),
   ].flatMap((text) => (text ? { text, basis } : []));
+}
+
+function operationReason(entry: HistoryEntry): string | null {
+  const { reason, operation } = entry.batch?.cause ?? {};
+  if (operation === undefined) return null;
+  const [before, after] = partitionsOf(entry);
+  if (before === null || after === null) return `${operation} throttles its moves while they last`;
+  const isEnd = before.adding_replicas.length > 0 && after.adding_replicas.length === 0;
+  // The request of a broker that completes a move can also change the ISRs of other partitions.
+  if (reason === "move-completed") return isEnd ? `a move of ${operation} completed` : null;
+  if (isEnd) return `${operation} was cancelled`;
+  const isElection = before.replica_ids.join() === after.replica_ids.join();
+  return `${operation} ${isElection ? "elected the preferred replica" : "reassigned the partition"}`;
 }
 
 function conclusionOf(before: Partition, after: Partition): string | null {

@@ -3,7 +3,7 @@
 import type { LogRecord } from "../generated/types.ts";
 import type { RecordGroup } from "./batch-summary.ts";
 import { voterSetText } from "./voters.ts";
-import { configText, grouped, idList, idSet } from "./words.ts";
+import { configText, counted, grouped, idList, idSet } from "./words.ts";
 
 type Data = LogRecord["data"];
 type Phrase = readonly [
@@ -51,6 +51,12 @@ function quotaPhrase({ entity, key, value, remove }: Data): string {
   return `quota ${key} of ${names.join(", ")} was ${remove ? "removed" : `set to ${value}`}`;
 }
 
+function operationPhrase({ description, state, finishedMoves, waitingMoves }: Data): string {
+  if (state === "running" && waitingMoves === -1) return `${description} began`;
+  const words = state === "cancelling" ? "being cancelled" : state;
+  return `${description} is ${words} (${counted(Number(finishedMoves), "move")} finished)`;
+}
+
 /** By the keys of `BatchSummary.groups`. */
 const PHRASES: Readonly<Record<string, Phrase>> = {
   offline: [(_, name) => `${name} lost its leader`, "partitions lost their leader"],
@@ -81,6 +87,7 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
     (_, name) => `the replica state of ${name} changed`,
     "partitions changed their replica state",
   ],
+  OPERATION_RECORD: [operationPhrase, "states of an operation were stored"],
   TOPIC_RECORD: [(data) => `topic ${data.name} was created`, "topics were created"],
   PARTITION_RECORD: [(_, name) => `partition ${name} was created`, "partitions were created"],
   REMOVE_TOPIC_RECORD: [(_, name) => `topic ${name} was deleted`, "topics were deleted"],

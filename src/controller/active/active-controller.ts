@@ -20,6 +20,7 @@ import { CommitPipeline, type PipelineParts } from "./commit-pipeline.ts";
 import { controllerTasks } from "./controller-tasks.ts";
 import type { DecisionScope } from "./decision-scope.ts";
 import { LeadershipTransfer } from "./leadership-transfer.ts";
+import { OperationExecutor } from "./operation-executor.ts";
 import { PeriodicTasks } from "./periodic-tasks.ts";
 
 interface ActiveParts extends PipelineParts {
@@ -41,6 +42,7 @@ export class ActiveController {
   readonly #sinceMs: number;
   readonly #brokers: BrokerMonitor;
   readonly #tasks: PeriodicTasks;
+  readonly #executor: OperationExecutor;
 
   /** `parts.replica` must be the leader, and its log must be applied. */
   constructor(parts: ActiveParts, nowMs: number) {
@@ -59,6 +61,7 @@ export class ActiveController {
     this.scope = { settings, metadata, clock, prng, budget, apachePeers, ...own };
     this.transfer = new LeadershipTransfer(parts);
     this.#brokers = new BrokerMonitor(this.scope, nowMs);
+    this.#executor = new OperationExecutor(parts, this.scope);
     this.#tasks = new PeriodicTasks(controllerTasks(this.scope), nowMs);
   }
 
@@ -110,6 +113,7 @@ export class ActiveController {
     };
     this.#brokers.queueDue(nowMs, queue);
     this.#tasks.queueDue(nowMs, queue, (step) => this.pipeline.append(step));
+    this.#executor.onDeadline(nowMs);
   }
 
   nextDeadlineMs(): number {
@@ -117,6 +121,7 @@ export class ActiveController {
       this.pipeline.nextDeadlineMs(),
       this.#brokers.nextDeadlineMs(),
       this.#tasks.nextDeadlineMs(),
+      this.#executor.nextDeadlineMs(),
       this.transfer.nextDeadlineMs(),
     );
   }

@@ -146,6 +146,8 @@ const SUBJECTS: Subjects = {
   abortTransaction: none,
   accessToken: none,
   removeAccessToken: none,
+  operation: none,
+  operationTargets: none,
   rememberedAnswer: none,
   forgetAnswers: none,
 };

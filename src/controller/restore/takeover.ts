@@ -12,7 +12,8 @@ import { votersOf } from "../quorum/membership.ts";
 
 /** The highest epoch that can be taken over. It leaves room for a hundred million elections. */
 export const MAX_SOURCE_EPOCH = 2_000_000_000;
-const EPOCH_MARGIN = 1000;
+/** New voters skip at least this many epochs. */
+export const EPOCH_MARGIN = 1000;
 const CLOCK_START_MS = 1_767_225_600_000;
 const MS_PER_EPOCH = 10_000;
 

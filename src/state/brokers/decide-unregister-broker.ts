@@ -2,7 +2,9 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
+import type { NewRecord } from "../../protocol/metadata-record.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
+import { isInProgress, operationRecord } from "../model/operation-state.ts";
 import { REMOVAL_START, removalStep } from "../partitions/broker-removal.ts";
 import type { Departure } from "./broker-departures.ts";
 import type { DepartureContext } from "./decide-broker-departure.ts";
@@ -38,7 +40,11 @@ export function* decideUnregisterBroker(
     const { records, next } = removalStep(view, brokerId, removal, { position, budget });
     if (next === null) {
       const data = { brokerId, brokerEpoch: BigInt(epoch) };
-      const all = [...records, { type: "unregisterBroker", version: 0, data } as const];
+      const all = [
+        ...records,
+        { type: "unregisterBroker", version: 0, data } as const,
+        ...releaseRecords(view, brokerId),
+      ];
       return { records: all, sessionChanges: ending, atomic: false, response: {} };
     }
     const isFirst = departure === null;
@@ -46,4 +52,13 @@ export function* decideUnregisterBroker(
     position = next;
     yield { records, sessionChanges: isFirst ? [{ kind: "departure-added", departure }] : [] };
   }
+}
+
+/** A new broker may reuse the id of a decommissioned one. A decommission in progress releases its ids when it ends. */
+function releaseRecords(view: MetadataView, brokerId: number): NewRecord[] {
+  const operation = view.operation();
+  if (!operation?.leavingBrokerIds.includes(brokerId)) return [];
+  if (isInProgress(operation) && operation.brokerIds.includes(brokerId)) return [];
+  const leavingBrokerIds = operation.leavingBrokerIds.filter((id) => id !== brokerId);
+  return [operationRecord({ ...operation, leavingBrokerIds })];
 }

@@ -137,6 +137,8 @@ const RECORD_VERSIONS: { readonly [N in RecordName]: Versions } = {
   brokerMaintenance: SINCE_ALWAYS,
   accessToken: SINCE_ALWAYS,
   removeAccessToken: SINCE_ALWAYS,
+  operation: SINCE_ALWAYS,
+  operationTargets: SINCE_ALWAYS,
   rememberedAnswer: SINCE_ALWAYS,
   forgetAnswers: SINCE_ALWAYS,
   zkMigrationState: NEVER,

@@ -5,6 +5,7 @@
 
 import type { Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
+import type { OperationState, Target } from "./operation-state.ts";
 import type { NameRange } from "./topic-name.ts";
 
 export interface Endpoint {
@@ -159,6 +160,7 @@ export type RowGroup =
   | "other-configs"
   | "quotas"
   | "acls"
+  | "operation"
   | "delegation-tokens";
 
 /** One part of a quota entity: a user, a client id or an IP address. A null name stands for the default of the type. */
@@ -411,6 +413,13 @@ export interface MetadataView {
   firstResponseExpiryMs(): number | null;
   /** At most `limit` stored responses that expire at `fromMs` or later. */
   responsesExpiringFrom(fromMs: number, limit: number): Iterable<StoredResponse>;
+
+  /** The operation that moves replicas, or the last one that did. */
+  operation(): OperationState | null;
+  /** One page of the assignments that an operator has listed for the operation. */
+  operationTargets(page: number): readonly Target[];
+  /** The brokers that get no new replicas because of a decommission, also after its end. */
+  leavingBrokerIds(): readonly number[];
 
   /** The first producer id that is not allocated. */
   nextProducerId(): bigint;

@@ -118,7 +118,7 @@ function start(
   partition: PartitionState,
   target: readonly number[],
 ): PartitionChange | Refusal | null {
-  const refusal = assignmentRefusal(view, target, null);
+  const refusal = assignmentRefusal(view, target, null, partition.replicas);
   if (refusal !== null) return refusal;
   // A reassignment that replaces another one keeps the replicas of both.
   const joined = new Set([...partition.replicas, ...target]).size;

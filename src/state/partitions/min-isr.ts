@@ -19,6 +19,14 @@ export type MinIsrState = "at-min-isr" | "under-min-isr";
 
 export type MinIsrCounts = Record<MinIsrState, number>;
 
+/** The config of a topic, before brokers cap it at the number of replicas. */
+export function configuredMinIsr(view: MetadataView, topicId: Uuid): number {
+  const name = view.topicById(topicId)?.name ?? "";
+  const value = Number(effectiveTopicConfig(view, name, MIN_ISR_CONFIG));
+  // Brokers' values are not validated when they are set.
+  return Number.isInteger(value) ? Math.max(value, 1) : 1;
+}
+
 /** Caches the config of the last topic, for a pass over partitions topic by topic. */
 export class MinIsr {
   readonly #view: MetadataView;
@@ -30,12 +38,8 @@ export class MinIsr {
 
   /** The value that the leader applies: the config, but at most the number of replicas, including those that are being added. */
   of({ topicId, partition }: Pick<PartitionAt, "topicId" | "partition">): number {
-    if (this.#last?.topicId !== topicId) {
-      const name = this.#view.topicById(topicId)?.name ?? "";
-      const value = Number(effectiveTopicConfig(this.#view, name, MIN_ISR_CONFIG));
-      // Brokers' values are not validated when they are set.
-      this.#last = { topicId, configured: Number.isInteger(value) ? Math.max(value, 1) : 1 };
-    }
+    if (this.#last?.topicId !== topicId)
+      this.#last = { topicId, configured: configuredMinIsr(this.#view, topicId) };
     return Math.min(this.#last.configured, partition.replicas.length);
   }
 

@@ -205,7 +205,7 @@ function includesAll(all: readonly number[], some: readonly number[]): boolean {
 }
 
 /** True for the same members in the same order. */
-function isSameList<T>(a: readonly T[], b: readonly T[]): boolean {
+export function isSameList<T>(a: ArrayLike<T>, b: ArrayLike<T>): boolean {
   if (a.length !== b.length) return false;
   for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false;
   return true;

@@ -52,11 +52,18 @@ export function placeReplicas(
   // Brokers that are not shutting down and have a directory for new replicas.
   const usable: BrokerState[] = [];
   let unfenced = 0;
+  const leaving = view.leavingBrokerIds();
   for (const broker of view.brokers()) {
     if (isShuttingDown(broker) || !hasUncordonedDirs(broker)) continue;
+    if (leaving.includes(broker.brokerId)) continue;
     const counted = isDeparting(view, broker) ? { ...broker, fenced: true } : broker;
     usable.push(counted);
     if (!counted.fenced) unfenced += 1;
+  }
+  if (leaving.length > 0 && (unfenced === 0 || replicationFactor > usable.length)) {
+    return refused(
+      `The target replication factor of ${replicationFactor} cannot be reached because decommissioned brokers (${leaving.join(", ")}) get no new replicas.`,
+    );
   }
   if (unfenced === 0) {
     return refused("All brokers are currently fenced, or have all their log directories cordoned.");

@@ -11,12 +11,13 @@ import { hasUncordonedDirs, MAX_REPLICATION_FACTOR, TOO_MANY_REPLICAS } from "./
 
 /**
  * Validates the replicas that a request assigns to a partition. Error code: INVALID_REPLICA_ASSIGNMENT. `expectedSize` is
- * the replication factor of the previous partitions, null for the first.
+ * the replication factor of the previous partitions, null for the first. The replicas in `kept` may stay on a leaving broker.
  */
 export function assignmentRefusal(
   view: MetadataView,
   replicas: readonly number[],
   expectedSize: number | null,
+  kept: readonly number[] = [],
 ): Refusal | null {
   if (replicas.length === 0) {
     return invalid("The manual partition assignment includes an empty replica list.");
@@ -33,6 +34,11 @@ export function assignmentRefusal(
     if (!hasUncordonedDirs(broker)) {
       return invalid(
         `The manual partition assignment includes broker ${brokerId}, but all its log directories are cordoned.`,
+      );
+    }
+    if (view.leavingBrokerIds().includes(brokerId) && !kept.includes(brokerId)) {
+      return invalid(
+        `The manual partition assignment includes broker ${brokerId}, but it is decommissioned.`,
       );
     }
     if (ordered[position - 1] === brokerId) {

@@ -22,7 +22,7 @@ export function destinationsOf(
   return view
     .brokers()
     .filter(({ brokerId }) => !excluded.has(brokerId))
-    .filter((broker) => earlier?.has(broker.brokerId) ?? canReceiveReplicas(broker));
+    .filter((broker) => earlier?.has(broker.brokerId) ?? canReceiveReplicas(view, broker));
 }
 
 /** Error codes: INVALID_REQUEST, BROKER_ID_NOT_REGISTERED, UNKNOWN_TOPIC_ID, INVALID_REPLICATION_FACTOR (also for too few brokers). */

@@ -34,7 +34,7 @@ export function planWarnings(
   return [
     "The plan balances counts. It does not know the sizes of partitions or the free space of brokers.",
     unavailable.length > 0 &&
-      `No replica moves to or from ${brokers(unavailable)} (not running, cordoned, in maintenance or decommissioned).`,
+      `No replica moves to or from ${brokers(unavailable)} (not running, cordoned, in maintenance, decommissioned or with a failed log directory).`,
     withoutRack.length > 0 &&
       withoutRack.length < destinationIds.length &&
       `broker.rack is not set on ${brokers(withoutRack)}. The plan treats all brokers without a rack as one further rack.`,

@@ -1,9 +1,17 @@
 /** Which brokers can get new replicas, and the rule for the spread of a partition over their racks. */
 
-import type { BrokerState, MetadataView, PartitionState } from "../model/metadata-view.ts";
+import {
+  type BrokerState,
+  isInMaintenance,
+  type MetadataView,
+  type PartitionState,
+} from "../model/metadata-view.ts";
 import { hasUncordonedDirs } from "../partitions/placement.ts";
 
-export function canReceiveReplicas(broker: BrokerState): boolean {
+export function canReceiveReplicas(view: MetadataView, broker: BrokerState): boolean {
+  if (view.leavingBrokerIds().includes(broker.brokerId) || broker.failedLogDirs.length > 0)
+    return false;
+  if (isInMaintenance(broker)) return false;
   return !broker.fenced && !broker.inControlledShutdown && hasUncordonedDirs(broker);
 }
 
@@ -19,7 +27,9 @@ export function finalReplicas({ replicas, removingReplicas }: PartitionState): r
  */
 export function rackViolationTest(
   view: MetadataView,
-  destinations: readonly BrokerState[] = view.brokers().filter(canReceiveReplicas),
+  destinations: readonly BrokerState[] = view
+    .brokers()
+    .filter((one) => canReceiveReplicas(view, one)),
 ): (replicas: readonly number[]) => boolean {
   const destinationsByRack = new Map<string | null, number[]>();
   for (const { brokerId, rack } of destinations) {

@@ -87,6 +87,7 @@ export function* imageRecords(
       yield encodeRecord(maintenanceRecord(brokerId, maintenance.state, maintenance.holder));
   }
   yield* section(KeyRanges.accessTokens, storedRecord);
+  yield* section(KeyRanges.operation, storedRecord);
   yield* section(KeyRanges.storedResponses, (row) => [responseRecord(row, epochAt)]);
 }
 

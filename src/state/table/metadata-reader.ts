@@ -34,6 +34,7 @@ import {
   type TopicState,
   type ViewCache,
 } from "../model/metadata-view.ts";
+import type { OperationState, Target } from "../model/operation-state.ts";
 import { ALL_NAMES, canCollide } from "../model/topic-name.ts";
 import { PageReader } from "./page-reader.ts";
 import { PartitionSearch } from "./partition-index.ts";
@@ -46,8 +47,10 @@ import {
   accessTokenOf,
   aclOf,
   credentialOf,
+  operationOf,
   quotaOf,
   recordRow,
+  targetsOf,
   tokenOf,
 } from "./rows/record-row.ts";
 import {
@@ -79,6 +82,7 @@ import {
   CONFIGS,
   cachedConfigsSize,
   FEATURES,
+  OPERATION,
   QUOTAS,
   TOPIC_CONFIGS,
   ViewCaches,
@@ -370,6 +374,20 @@ export class MetadataReader implements MetadataView {
   pageWriteOffset({ topicId, page }: PageAt): number {
     const shared = this.#pages.shared(topicId, page);
     return shared?.offset ?? this.lastWriteOffset(onlyKey(RowKeys.page(topicId, page)));
+  }
+
+  operation(): OperationState | null {
+    const cached = this.cached(OPERATION);
+    cached.row ??= { state: this.#rows.readRecord(RowKeys.operation, operationOf) };
+    return cached.row.state;
+  }
+
+  operationTargets(page: number): readonly Target[] {
+    return this.#rows.readRecord(RowKeys.operationTargets(page), targetsOf) ?? [];
+  }
+
+  leavingBrokerIds(): readonly number[] {
+    return this.operation()?.leavingBrokerIds ?? [];
   }
 
   nextProducerId(): bigint {

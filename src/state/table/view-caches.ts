@@ -8,6 +8,7 @@ import {
   type RowGroup,
   type ViewCache,
 } from "../model/metadata-view.ts";
+import type { OperationState } from "../model/operation-state.ts";
 import { MAX_CACHED_ROWS } from "./row-reader.ts";
 import type { RowKey } from "./rows/row-key.ts";
 
@@ -47,6 +48,11 @@ export const BROKERS: ViewCache<{ byId: ReadonlyMap<number, BrokerState> | null 
 export const FEATURES: ViewCache<{ levels: ReadonlyMap<string, number> | null }> = {
   group: "features",
   create: () => ({ levels: null }),
+};
+
+export const OPERATION: ViewCache<{ row: { readonly state: OperationState | null } | null }> = {
+  group: "operation",
+  create: () => ({ row: null }),
 };
 
 export const QUOTAS: ViewCache<{

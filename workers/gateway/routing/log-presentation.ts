@@ -32,8 +32,15 @@ export function voterChangeJson(change: VoterSetChange | undefined) {
 
 export function causeJson(cause: BatchCause | undefined) {
   if (cause === undefined) return undefined;
-  const { reason, brokerId, sinceContactMs, principal, request } = cause;
-  return { reason, broker_id: brokerId, since_contact_ms: sinceContactMs, principal, request };
+  const { reason, brokerId, sinceContactMs, principal, request, operation } = cause;
+  return {
+    reason,
+    broker_id: brokerId,
+    since_contact_ms: sinceContactMs,
+    principal,
+    request,
+    operation,
+  };
 }
 
 export function batchJson({ baseOffset, lastOffset, epoch, timestampMs }: BatchPosition) {

@@ -58,6 +58,9 @@ export const Cause = v.pipe(
     ),
     principal: v.optional(v.string()),
     request: v.optional(v.pipe(v.string(), v.description("The name of a Kafka API."))),
+    operation: v.optional(
+      v.pipe(v.string(), v.description("For example: the decommission of broker 3.")),
+    ),
   }),
   v.description("Why the active controller wrote a batch."),
 );

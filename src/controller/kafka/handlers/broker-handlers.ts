@@ -5,6 +5,7 @@ import { decideBrokerRegistration } from "../../../state/brokers/decide-broker-r
 import { decideAllocateProducerIds } from "../../../state/brokers/decide-producer-ids.ts";
 import { decideUnregisterBroker } from "../../../state/brokers/decide-unregister-broker.ts";
 import { comparisonUnits } from "../../../state/brokers/registration-size.ts";
+import { completionCause } from "../../../state/operations/operation.ts";
 import { decideAlterPartition } from "../../../state/partitions/decide-alter-partition.ts";
 import { decideAssignReplicasToDirs } from "../../../state/partitions/decide-assign-replicas-to-dirs.ts";
 import { departureContext } from "../../active/broker-monitor.ts";
@@ -12,9 +13,10 @@ import { divisibleMutation } from "./divisible-mutation.ts";
 import { type Handlers, inParts, mutation } from "./handler.ts";
 
 export const BROKER_HANDLERS = {
-  alterPartition: divisibleMutation<"alterPartition">("topics", (view, request, { version }) =>
-    decideAlterPartition(request, view, { version }),
-  ),
+  alterPartition: divisibleMutation<"alterPartition">("topics", (view, request, { version }) => {
+    const decision = decideAlterPartition(request, view, { version });
+    return { ...decision, cause: completionCause(view, decision.records) };
+  }),
   brokerRegistration: mutation((view, request, { nowMs }, scope) => {
     scope.budget.spend(comparisonUnits(view));
     const { clusterId } = scope.settings.document;

@@ -1,6 +1,6 @@
 /**
  * Rows that contain a metadata record as it was written: ACLs, quotas, SCRAM credentials, delegation and access tokens,
- * and stored responses.
+ * the operation and stored responses.
  */
 
 import { assert } from "../../../base/assert.ts";
@@ -17,6 +17,7 @@ import type {
   ScramCredentialState,
   StoredResponse,
 } from "../../model/metadata-view.ts";
+import type { OperationState, Target } from "../../model/operation-state.ts";
 import type { RowFormat } from "./row-format.ts";
 
 const FORMAT_VERSION = 0;
@@ -79,6 +80,14 @@ export function accessTokenOf(record: MetadataRecord): AccessTokenState {
     expirationTimestampMs: Number(expirationTimestamp),
     previousExpirationTimestampMs: Number(previousExpirationTimestamp),
   };
+}
+
+export function operationOf(record: MetadataRecord): OperationState {
+  return dataOf(record, "operation") as OperationState;
+}
+
+export function targetsOf(record: MetadataRecord): readonly Target[] {
+  return dataOf(record, "operationTargets").targets;
 }
 
 /** The version of RememberedAnswerRecord with the offset and epoch of the change, which only snapshots contain. */

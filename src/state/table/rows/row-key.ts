@@ -107,6 +107,8 @@ export const RowKeys = {
   responseSummary: "answers",
   responseTotalsOf: (principal: string): RowKey => `answers-of/${escapeText(principal)}`,
   accessTokenCount: "access-tokens",
+  operation: "operation/state",
+  operationTargets: (page: number): RowKey => `operation/targets/${digits(page)}`,
 } as const;
 
 export const KeyRanges = {
@@ -149,6 +151,7 @@ export const KeyRanges = {
   delegationTokens: childrenOf("delegation-token"),
   delegationTokenOwners: childrenOf("delegation-tokens-of"),
   accessTokens: childrenOf("access-token"),
+  operation: childrenOf("operation"),
   /** The expirations of stored responses from `fromMs` to `throughMs`, both inclusive. */
   responseExpiries: (fromMs: number, throughMs: number): KeyRange => ({
     start: `answer-due/${timestamp(fromMs)}`,

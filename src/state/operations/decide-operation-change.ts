@@ -1,0 +1,210 @@
+/** The requests of an operator: start, pause, resume and cancel an operation, change its rate, and recommission brokers. */
+
+import { ErrorCode } from "../../base/error-code.ts";
+import { Refusal } from "../../base/refusal.ts";
+import type { Steps } from "../../base/steps.ts";
+import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
+import { clipMessage, type Decision, responseOnly } from "../model/decision.ts";
+import type { MetadataView } from "../model/metadata-view.ts";
+import { isInProgress, type OperationState, operationRecord } from "../model/operation-state.ts";
+import { checkGoal, destinationsOf } from "../planning/check-goal.ts";
+import { checkingAssignments, targetRecords } from "./assignments.ts";
+import { MAX_ACTIVE_MOVES, without } from "./move-steps.ts";
+import { APACHE_ADVICE, type OperationGoal } from "./operation.ts";
+import { type OperationStatus, statusOf } from "./operation-status.ts";
+
+export const DEFAULT_RATE_BYTES_PER_SECOND = 50 * 2 ** 20;
+export const DEFAULT_MOVES_PER_BROKER = 5;
+
+interface Start {
+  readonly what: "start";
+  /** Chosen by the caller, so that a repeated request starts nothing. */
+  readonly operationId: Uuid;
+  readonly goal: OperationGoal;
+  /** For each broker and direction; 0 for no throttle. */
+  readonly rateBytesPerSecond?: number | undefined;
+  /** The limit on the copies that a broker sends at a time, and on those that it receives. */
+  readonly maxMovesPerBroker?: number | undefined;
+}
+
+type Control =
+  | { readonly what: "pause" | "resume" | "cancel" }
+  | { readonly what: "rate"; readonly rateBytesPerSecond: number }
+  | { readonly what: "recommission"; readonly brokerIds: readonly number[] };
+
+export type OperationChange = Start | Control;
+
+export interface OperationContext {
+  readonly principal: string;
+  /** The time of the quorum. */
+  readonly timeMs: number;
+  /** The Raft epoch of the active controller. */
+  readonly epoch: number;
+  /** The start of a sentence that names the Apache voters; null without any. */
+  readonly mixedQuorum: string | null;
+}
+
+const NO_OPERATION = new Refusal(
+  ErrorCode.NO_REASSIGNMENT_IN_PROGRESS,
+  "No operation is in progress.",
+);
+const NOT_BLOCKED = { blockedCount: 0, blockers: [] } as const;
+
+/**
+ * Changes only the stored operation; the executor moves the replicas. Each change can be repeated. Error codes: INVALID_REQUEST,
+ * REASSIGNMENT_IN_PROGRESS, NO_REASSIGNMENT_IN_PROGRESS, POLICY_VIOLATION (mixed quorum), and those for an impossible goal.
+ */
+export function* decideOperationChange(
+  change: OperationChange,
+  view: MetadataView,
+  context: OperationContext,
+): Steps<Decision<OperationStatus | Refusal>> {
+  const refusal = requestRefusal(change, context);
+  if (refusal !== null) return responseOnly(refusal);
+  if (change.what === "start") return yield* decideStart(change, view, context);
+  const operation = view.operation();
+  const next = operation === null ? NO_OPERATION : changed(operation, change, context);
+  if (next instanceof Refusal) return responseOnly(next);
+  const records = next === operation ? [] : [operationRecord(next)];
+  return { records, atomic: true, response: statusOf(next, view, context.timeMs) };
+}
+
+function requestRefusal(
+  change: OperationChange,
+  { mixedQuorum }: OperationContext,
+): Refusal | null {
+  if (mixedQuorum !== null && (change.what === "start" || change.what === "resume")) {
+    const message = `${mixedQuorum}, which cannot continue an operation. ${APACHE_ADVICE}`;
+    return new Refusal(ErrorCode.POLICY_VIOLATION, message);
+  }
+  const rate = "rateBytesPerSecond" in change ? (change.rateBytesPerSecond ?? 0) : 0;
+  if (!Number.isSafeInteger(rate) || rate < 0) {
+    const message = `Invalid rate ${rate}: use a whole number of bytes per second, or 0 for no throttle.`;
+    return new Refusal(ErrorCode.INVALID_REQUEST, message);
+  }
+  const moves = change.what === "start" ? (change.maxMovesPerBroker ?? 1) : 1;
+  if (Number.isInteger(moves) && moves >= 1 && moves <= MAX_ACTIVE_MOVES) return null;
+  const message = `Invalid number of moves per broker ${moves}: use 1 to ${MAX_ACTIVE_MOVES}.`;
+  return new Refusal(ErrorCode.INVALID_REQUEST, message);
+}
+
+function* decideStart(
+  start: Start,
+  view: MetadataView,
+  context: OperationContext,
+): Steps<Decision<OperationStatus | Refusal>> {
+  const { goal, operationId } = start;
+  const last = view.operation();
+  if (last?.operationId === operationId) return responseOnly(statusOf(last, view, context.timeMs));
+  if (last !== null && isInProgress(last)) {
+    const message = `Another operation (${last.kind}) is ${last.state}. Wait for its end, or cancel it with \`quorate reassignment cancel\`.`;
+    return responseOnly(new Refusal(ErrorCode.REASSIGNMENT_IN_PROGRESS, message));
+  }
+  const checked =
+    goal.kind === "assignments"
+      ? yield* checkingAssignments(goal.partitions, view)
+      : yield* checkGoal(view, goal);
+  if (checked instanceof Refusal) return responseOnly(checked);
+  const pages = targetRecords(checked ?? []);
+  const operation = { ...newOperation(start, view, context), targetPages: pages.length };
+  const response = statusOf(operation, view, context.timeMs);
+  return { records: [...pages, operationRecord(operation)], atomic: true, response };
+}
+
+function newOperation(
+  { operationId, goal, rateBytesPerSecond, maxMovesPerBroker }: Start,
+  view: MetadataView,
+  { principal, timeMs, epoch }: OperationContext,
+): Omit<OperationState, "targetPages"> {
+  const brokerIds = goal.kind === "decommission" ? ascending(goal.brokerIds) : [];
+  const destinations = goal.kind === "assignments" ? [] : destinationsOf(view, goal, {});
+  const hasFactor = goal.kind === "replication-factor";
+  return {
+    operationId,
+    kind: goal.kind,
+    description: clipMessage(descriptionOf(goal, view)),
+    brokerIds,
+    topicId: hasFactor ? goal.topicId : ZERO_UUID,
+    replicationFactor: hasFactor ? goal.replicationFactor : 0,
+    principal: clipMessage(principal),
+    startedMs: timeMs,
+    endedMs: -1,
+    state: "running",
+    pauseReason: null,
+    epoch,
+    rateBytesPerSecond: rateBytesPerSecond ?? DEFAULT_RATE_BYTES_PER_SECOND,
+    maxMovesPerBroker: maxMovesPerBroker ?? DEFAULT_MOVES_PER_BROKER,
+    destinationIds: destinations.map(({ brokerId }) => brokerId),
+    leavingBrokerIds: ascending([...view.leavingBrokerIds(), ...brokerIds]),
+    finishedMoves: 0,
+    waitingMoves: -1,
+    moves: [],
+    throttledTopics: [],
+    throttledBrokers: [],
+    ...NOT_BLOCKED,
+  };
+}
+
+function descriptionOf(goal: OperationGoal, view: MetadataView): string {
+  switch (goal.kind) {
+    case "decommission": {
+      const ids = ascending(goal.brokerIds);
+      return `the decommission of ${ids.length === 1 ? "broker" : "brokers"} ${ids.join(", ")}`;
+    }
+    case "rebalance":
+      return "the rebalance";
+    case "replication-factor":
+      return `the change of topic ${view.topicById(goal.topicId)?.name} to replication factor ${goal.replicationFactor}`;
+    case "assignments":
+      return "the reassignment of listed partitions";
+  }
+}
+
+/** Returns `operation` itself if nothing changes. */
+function changed(
+  operation: OperationState,
+  change: Control,
+  { principal, epoch }: OperationContext,
+): OperationState | Refusal {
+  const { state } = operation;
+  if (change.what === "recommission") return recommissioned(operation, change.brokerIds);
+  const isCancelled = state === "cancelling" || state === "cancelled";
+  if (change.what === "cancel" && isCancelled) return operation;
+  if (!isInProgress(operation)) return NO_OPERATION;
+  if (change.what === "rate")
+    return { ...operation, rateBytesPerSecond: change.rateBytesPerSecond };
+  if (isCancelled) {
+    const message = `Cannot ${change.what} the operation: it is being cancelled. Start a new one after its end.`;
+    return new Refusal(ErrorCode.INVALID_REQUEST, message);
+  }
+  switch (change.what) {
+    case "pause": {
+      const pauseReason = `${clipMessage(principal)} has paused the operation.`;
+      if (state === "paused") return operation;
+      return { ...operation, ...NOT_BLOCKED, state: "paused", pauseReason };
+    }
+    case "resume":
+      return { ...operation, state: "running", pauseReason: null, epoch };
+    case "cancel": {
+      const leavingBrokerIds = without(operation.leavingBrokerIds, operation.brokerIds);
+      const rest = { ...NOT_BLOCKED, waitingMoves: 0, leavingBrokerIds };
+      return { ...operation, ...rest, state: "cancelling", pauseReason: null };
+    }
+  }
+}
+
+function recommissioned(
+  operation: OperationState,
+  brokerIds: readonly number[],
+): OperationState | Refusal {
+  const leavingBrokerIds = without(operation.leavingBrokerIds, brokerIds);
+  if (leavingBrokerIds.length === operation.leavingBrokerIds.length) return operation;
+  const draining = operation.brokerIds.find((id) => brokerIds.includes(id));
+  if (draining === undefined || !isInProgress(operation)) return { ...operation, leavingBrokerIds };
+  const message = `The decommission of broker ${draining} is in progress. Cancel it with \`quorate reassignment cancel\`.`;
+  return new Refusal(ErrorCode.REASSIGNMENT_IN_PROGRESS, message);
+}
+
+function ascending(ids: readonly number[]): number[] {
+  return [...new Set(ids)].sort((a, b) => a - b);
+}

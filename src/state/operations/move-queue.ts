@@ -1,0 +1,200 @@
+/** The planned moves of an operation that have not started. They exist only in the memory of the active controller. */
+
+import { present } from "../../base/assert.ts";
+import { Refusal } from "../../base/refusal.ts";
+import type { Steps } from "../../base/steps.ts";
+import { ZERO_UUID } from "../../base/uuid.ts";
+import type { MetadataView } from "../model/metadata-view.ts";
+import type { Blocker, OperationState } from "../model/operation-state.ts";
+import { configuredMinIsr } from "../partitions/min-isr.ts";
+import type { Move, Plan } from "../planning/plan.ts";
+import { planMoves } from "../planning/plan-moves.ts";
+import { findingAssignedMoves } from "./assignments.ts";
+import {
+  CopySlots,
+  FOREIGN_REASSIGNMENT,
+  nextStep,
+  partitionKey,
+  progressOf,
+  without,
+} from "./move-steps.ts";
+
+const MAX_LISTED_BLOCKERS = 20;
+/** Also bounds the steps of one batch that need no slot, because they only reorder or remove replicas. */
+const MAX_SELECTED = 100;
+/** While clients create and delete topics, no plan of a rebalance may ever be empty. */
+const MAX_REBALANCE_PLANS = 3;
+const FINISHED_PER_STEP = 1024;
+const SKIPPED_PER_STEP = 8;
+
+const BELOW_MIN_ISR =
+  "The partition is below min.insync.replicas. The rebalance waits until its replicas are in sync.";
+
+type PlannedMoves = Pick<Plan, "moveCount" | "moveAt" | "blocked" | "blockedCount">;
+
+/** The result of a search for moves that can start. */
+export class Selection {
+  /** By their index in the plan. */
+  readonly moves = new Map<number, Move>();
+  readonly blockers: Blocker[] = [];
+  blockedCount = 0;
+  /** Includes the selected moves. */
+  waitingMoves = 0;
+  isGoalReached = false;
+
+  block({ topicId, partitionIndex }: Omit<Blocker, "reason">, reason: string): void {
+    this.blockedCount += 1;
+    if (this.blockers.length < MAX_LISTED_BLOCKERS)
+      this.blockers.push({ topicId, partitionIndex, reason });
+  }
+}
+
+export class MoveQueue {
+  #plan: PlannedMoves | null = null;
+  /** 1 for each move of the plan that needs no further step. */
+  #removed = new Uint8Array(0);
+  #size = 0;
+  #executedPlans = 0;
+
+  /** Removes a move whose last step has started. */
+  remove(index: number): void {
+    this.#removed[index] = 1;
+    this.#size -= 1;
+  }
+
+  /** Finds the moves that can start in `view`. Plans again if nothing moves and the present plan offers no move. */
+  *selecting(view: MetadataView, operation: OperationState): Steps<Selection> {
+    if (this.#plan !== null) {
+      const selection = yield* this.#searching(view, operation, this.#plan);
+      if (selection.moves.size > 0 || operation.moves.length > 0) return selection;
+      if (this.#size === 0 && selection.blockedCount === 0) this.#executedPlans += 1;
+      selection.isGoalReached =
+        operation.kind === "rebalance" && this.#executedPlans >= MAX_REBALANCE_PLANS;
+      if (selection.isGoalReached) return selection;
+      this.#plan = null;
+    }
+    const plan = yield* planning(view, operation);
+    if (plan instanceof Refusal) {
+      const refused = new Selection();
+      refused.block({ topicId: ZERO_UUID, partitionIndex: -1 }, plan.message ?? "");
+      return refused;
+    }
+    this.#plan = plan;
+    this.#removed = new Uint8Array(plan.moveCount);
+    this.#size = plan.moveCount;
+    const selection = yield* this.#searching(view, operation, plan);
+    if (plan.moveCount > 0 || operation.moves.length > 0) return selection;
+    if (operation.kind === "decommission") yield* blockingOnRemovals(view, operation, selection);
+    selection.isGoalReached = selection.blockedCount === 0;
+    return selection;
+  }
+
+  *#searching(view: MetadataView, operation: OperationState, plan: PlannedMoves): Steps<Selection> {
+    const selection = new Selection();
+    if (operation.kind === "rebalance" && this.#size > 0) yield* blockingOnMinIsr(view, selection);
+    if (selection.blockedCount === 0) yield* this.#fillingSlots(view, operation, plan, selection);
+    for (const blocked of plan.blocked) selection.block(blocked, blocked.message);
+    selection.blockedCount += plan.blockedCount - plan.blocked.length;
+    selection.waitingMoves = this.#size + plan.blockedCount;
+    return selection;
+  }
+
+  *#fillingSlots(
+    view: MetadataView,
+    operation: OperationState,
+    plan: PlannedMoves,
+    selection: Selection,
+  ): Steps<void> {
+    const { slots, copying } = yield* countingCopies(view, operation);
+    for (const index of this.#indexes()) {
+      if (slots.isFull || selection.moves.size >= MAX_SELECTED) return;
+      if (index === null) {
+        yield;
+        continue;
+      }
+      const move = plan.moveAt(index);
+      if (lacksSlot(move, slots) || copying.has(partitionKey(move))) continue;
+      const step = nextStep(view, move);
+      if (step.kind === "obsolete") this.remove(index);
+      else if (step.kind === "blocked") selection.block(move, step.reason);
+      else if (slots.take(step)) selection.moves.set(index, move);
+      yield;
+    }
+  }
+
+  /** The indexes of the waiting moves, with null where the caller can pause. */
+  *#indexes(): Iterable<number | null> {
+    let found = 0;
+    for (let index = 0; index < this.#removed.length; index++) {
+      if (index % FINISHED_PER_STEP === 0) yield null;
+      if (this.#removed[index] === 1) continue;
+      found += 1;
+      if (found % SKIPPED_PER_STEP === 0) yield null;
+      yield index;
+    }
+  }
+}
+
+function* planning(view: MetadataView, operation: OperationState): Steps<PlannedMoves | Refusal> {
+  const { kind, brokerIds, topicId, replicationFactor, destinationIds } = operation;
+  if (kind === "assignments")
+    return listed(yield* findingAssignedMoves(view, operation.targetPages));
+  if (kind === "replication-factor" && view.topicById(topicId) === null) return listed([]);
+  return yield* planMoves(
+    view,
+    { kind, brokerIds, topicId, replicationFactor },
+    { destinationIds },
+  );
+}
+
+function listed(moves: readonly Move[]): PlannedMoves {
+  const moveAt = (index: number) => present(moves[index], "the index is within the plan");
+  return { moveCount: moves.length, moveAt, blocked: [], blockedCount: 0 };
+}
+
+function* countingCopies(
+  view: MetadataView,
+  { moves, maxMovesPerBroker }: OperationState,
+): Steps<{ slots: CopySlots; copying: ReadonlySet<string> }> {
+  const slots = new CopySlots(maxMovesPerBroker);
+  const copying = new Set<string>();
+  for (const move of moves) {
+    yield;
+    const partition = view.partition(move.topicId, move.partitionIndex);
+    if (partition === null || progressOf(move, partition) !== "copying") continue;
+    slots.add(partition);
+    copying.add(partitionKey(move));
+  }
+  return { slots, copying };
+}
+
+/** Saves the read of the partition for most waiting moves. It assumes that the preferred replica leads. */
+function lacksSlot({ from, to }: Move, slots: CopySlots): boolean {
+  const added = without(to, from);
+  if (added.length === 0) return false;
+  return !slots.canSend(from[0] ?? -1) || !added.some((id) => slots.canReceive(id));
+}
+
+/** Balancing must not compete with the replicas that have to catch up before producers can write again. */
+function* blockingOnMinIsr(view: MetadataView, selection: Selection): Steps<void> {
+  for (const at of view.searchMarked("under-replicated")) {
+    yield;
+    if (!("partition" in at)) continue;
+    const { isr, replicas, addingReplicas } = at.partition;
+    if (isr.length >= replicas.length - addingReplicas.length) continue;
+    if (isr.length < configuredMinIsr(view, at.topicId)) selection.block(at, BELOW_MIN_ISR);
+  }
+}
+
+/** A plan counts the reassignments of other clients as finished, but a broker is empty only after them. */
+function* blockingOnRemovals(
+  view: MetadataView,
+  { brokerIds }: OperationState,
+  selection: Selection,
+): Steps<void> {
+  for (const at of view.searchMarked("reassigning")) {
+    yield;
+    if ("partition" in at && at.partition.removingReplicas.some((id) => brokerIds.includes(id)))
+      selection.block(at, FOREIGN_REASSIGNMENT);
+  }
+}

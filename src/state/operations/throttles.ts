@@ -1,0 +1,99 @@
+/** Sets the replication throttles (KIP-73) for the active moves of an operation, and restores the configs afterwards. */
+
+import type { Steps } from "../../base/steps.ts";
+import type { NewRecord } from "../../protocol/metadata-record.ts";
+import { configRecord } from "../configs/config-records.ts";
+import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
+import type {
+  ActiveMove,
+  OperationState,
+  ThrottledBroker,
+  ThrottledTopic,
+} from "../model/operation-state.ts";
+import { without } from "./move-steps.ts";
+
+/** The longest value of a ConfigRecord. */
+const MAX_LIST_LENGTH = 32_767;
+
+interface Throttles {
+  readonly records: NewRecord[];
+  readonly throttledTopics: ThrottledTopic[];
+  readonly throttledBrokers: ThrottledBroker[];
+}
+
+/** The records that make the configs fit `operation.moves`, and what the operation has to undo after them. */
+export function* decideThrottles(view: MetadataView, operation: OperationState): Steps<Throttles> {
+  const throttles: Throttles = { records: [], throttledTopics: [], throttledBrokers: [] };
+  const moves = operation.rateBytesPerSecond > 0 ? operation.moves : [];
+  // Each change makes a broker reload its configuration, so a rate stays as long as any move is active.
+  const rate = moves.length > 0 ? String(operation.rateBytesPerSecond) : null;
+  for (const isLeader of [true, false]) {
+    const brokersOf = ({ from, to }: ActiveMove) => (isLeader ? from : without(to, from));
+    const topics = operation.throttledTopics.filter((one) => one.isLeader === isLeader);
+    for (const topicId of new Set([...topics, ...moves].map((one) => one.topicId))) {
+      const entries = moves
+        .filter((move) => move.topicId === topicId)
+        .flatMap((move) => brokersOf(move).map((id) => `${move.partitionIndex}:${id}`));
+      const owned = topics.find((one) => one.topicId === topicId);
+      setEntries(view, throttles, { topicId, isLeader, entries }, owned);
+      yield;
+    }
+    const brokers = operation.throttledBrokers.filter((one) => one.isLeader === isLeader);
+    const involved = moves.flatMap(brokersOf).filter((id) => view.broker(id) !== null);
+    for (const brokerId of new Set([...brokers.map((one) => one.brokerId), ...involved])) {
+      const owned = brokers.find((one) => one.brokerId === brokerId);
+      setRate(view, throttles, { brokerId, isLeader, rate }, owned);
+      yield;
+    }
+  }
+  return throttles;
+}
+
+/** Replaces the operation's own entries in a list of throttled replicas, and keeps those of other clients. */
+function setEntries(
+  view: MetadataView,
+  { records, throttledTopics }: Throttles,
+  wanted: Omit<ThrottledTopic, "wasSet">,
+  owned: ThrottledTopic | undefined,
+): void {
+  const resourceName = view.topicById(wanted.topicId)?.name;
+  if (resourceName === undefined) return;
+  const name = `${sideOf(wanted.isLeader)}.replication.throttled.replicas`;
+  const current = view.configs(ConfigResource.TOPIC, resourceName).get(name) ?? null;
+  // The wildcard covers the moves, and cannot be combined with entries.
+  if (current?.includes("*")) return;
+  const own = new Set(owned?.entries);
+  const foreign = (current?.trim() ? current.split(",") : []).filter((one) => !own.has(one.trim()));
+  const known = new Set(foreign.map((one) => one.trim()));
+  const missing = wanted.entries.filter((entry) => !known.has(entry));
+  const entries = [...foreign, ...missing].join().length > MAX_LIST_LENGTH ? [] : missing;
+  const wasSet = current !== null && (owned?.wasSet ?? true);
+  const value = [...foreign, ...entries].join() || (wasSet ? "" : null);
+  if (entries.length > 0) throttledTopics.push({ ...wanted, entries, wasSet });
+  if (value === current) return;
+  records.push(configRecord({ resourceType: ConfigResource.TOPIC, resourceName }, name, value));
+}
+
+/**
+ * Sets a rate, or with null restores the previous one. A rate that another client has set meanwhile stays until the rate of the
+ * operation changes, and is the one to restore. A deleted rate is set again.
+ */
+function setRate(
+  view: MetadataView,
+  { records, throttledBrokers }: Throttles,
+  { brokerId, isLeader, rate }: { brokerId: number; isLeader: boolean; rate: string | null },
+  owned: ThrottledBroker | undefined,
+): void {
+  const resourceName = String(brokerId);
+  const name = `${sideOf(isLeader)}.replication.throttled.rate`;
+  const current = view.configs(ConfigResource.BROKER, resourceName).get(name) ?? null;
+  const previous = owned?.value === current ? owned.previous : current;
+  const value = owned?.value === rate ? (current ?? rate) : (rate ?? previous);
+  if (rate !== null) throttledBrokers.push({ brokerId, isLeader, value: rate, previous });
+  if (value === current) return;
+  records.push(configRecord({ resourceType: ConfigResource.BROKER, resourceName }, name, value));
+}
+
+function sideOf(isLeader: boolean): string {
+  return isLeader ? "leader" : "follower";
+}
