@@ -44,6 +44,18 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Controller {{ $labels.controller_id }} has lost its storage and does not vote. Run quorate voter replace with its id."
+      - alert: OperationStalled
+        expr: max without (controller_id) (quorate_operation_stalled) == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "An operation that moves replicas makes no progress. quorate reassignment list names the reason."
+      - alert: OperationPaused
+        expr: max without (controller_id) (quorate_operation_paused) == 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "An operation that moves replicas has been paused for an hour. quorate reassignment list names the reason."
       - alert: VoterBehind
         expr: max without (controller_id) (quorate_voter_lag_records) > 1000
         for: 5m

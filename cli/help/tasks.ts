@@ -8,6 +8,7 @@ export const TASKS: Readonly<Record<string, readonly string[]>> = {
     "partition",
     "config",
     "broker",
+    "rebalance",
     "reassignment",
     "election",
     "feature",
@@ -35,6 +36,7 @@ quorate start --demo
 quorate start --processes --data .quorate-processes --release 4.1
 quorate demo silence 12
 quorate demo revive 12
+quorate demo add 14 15 16
 quorate format --config controller.properties --cluster-id my-cluster --standalone
 quorate random-uuid
 quorate controller controller.properties
@@ -45,6 +47,7 @@ quorate topic describe orders
 quorate topic create orders --partitions 3
 quorate topic create prices --replication-factor 3 --config cleanup.policy=compact
 quorate topic alter orders --partitions 12
+quorate topic alter orders --replication-factor 3 --execute --wait
 quorate topic delete orders
 quorate partition list --state under-replicated
 quorate config list --topic orders --all
@@ -54,9 +57,20 @@ quorate config set --file keystore.properties --broker 11
 quorate config reset log.retention.ms --broker-defaults
 quorate broker list
 quorate broker describe 11
+quorate broker decommission 13
+quorate broker decommission 13 14 --execute --wait
+quorate broker recommission 13
 quorate broker unregister 13
+quorate rebalance --execute --rate 100MiB
+quorate rebalance --save plan.json
 quorate reassignment list
+quorate reassignment pause
+quorate reassignment resume
+quorate reassignment rate 200MiB
+quorate reassignment export orders >orders.json
+quorate reassignment apply orders.json --execute --wait
 quorate reassignment start orders 0 --replicas 11,12,14
+quorate reassignment cancel
 quorate reassignment cancel orders 0
 quorate election preferred
 quorate election preferred orders 0
@@ -119,6 +133,7 @@ quorate completion zsh >~/.zfunc/_quorate
 const PERMANENT = {
   78: "a restart cannot help, as with invalid properties or another cluster's data",
 };
+const CANCELLED = { 2: "with --wait: the operation was cancelled" };
 const PARTIAL = { 2: "the election has failed for some partitions" };
 
 /** The exit statuses that only one command has. */
@@ -128,6 +143,11 @@ export const OWN_STATUSES: Readonly<Record<string, Readonly<Record<number, strin
   "quorate follow": PERMANENT,
   "quorate election preferred": PARTIAL,
   "quorate election unclean": PARTIAL,
+  "quorate broker decommission": CANCELLED,
+  "quorate rebalance": CANCELLED,
+  "quorate topic alter": CANCELLED,
+  "quorate reassignment apply": CANCELLED,
+  "quorate reassignment list": CANCELLED,
   "quorate status": { 2: "a controller needs attention", 3: "changes cannot be committed" },
   "quorate doctor": {
     2: "a check has a warning",

@@ -8,6 +8,7 @@ import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
 import { changeOutput, type Output } from "../command/output.ts";
 import { brokerTable } from "../command/status.ts";
+import { addDecommissionCommands } from "../operations/decommission-commands.ts";
 
 export function addBrokerCommands(program: Command): void {
   const broker = program.command("broker").description("list, describe and unregister brokers");
@@ -17,6 +18,7 @@ export function addBrokerCommands(program: Command): void {
   addClientCommand(broker, "describe", "show the registration of a broker, and its last heartbeat")
     .argument("<id>", "node id of the broker", integerOf)
     .action(run(describeBroker));
+  addDecommissionCommands(broker);
   addClientCommand(broker, "unregister", "remove the registration of a broker that is gone")
     .argument("<id>", "node id of the broker", integerOf)
     .addOption(yesOption())

@@ -9,6 +9,8 @@ import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
 import { usageError } from "../command/exit-status.ts";
 import { changeOutput, listOutput, type Output } from "../command/output.ts";
+import { type PlanOptions, withPlanOptions } from "../operations/operation-options.ts";
+import { runPlan } from "../operations/run-plan.ts";
 
 interface CreateOptions {
   readonly partitions?: number;
@@ -37,10 +39,26 @@ export function addTopicCommands(program: Command): void {
     .option("--config <name=value>", "a config of the topic; repeatable", addConfig)
     .addOption(dryRunOption())
     .action(run(createTopic));
-  addClientCommand(topic, "alter <topic>", "add partitions; they cannot be removed again")
-    .requiredOption("--partitions <count>", "new total number of partitions", integerOf)
-    .addOption(dryRunOption())
-    .action(run(alterTopic));
+  const alter = addClientCommand(
+    topic,
+    "alter <topic>",
+    "add partitions, or change the replication factor",
+  )
+    .addOption(
+      new Option(
+        "--partitions <count>",
+        "new total number of partitions; they cannot be removed again",
+      )
+        .argParser(integerOf)
+        .conflicts(["replicationFactor", "execute", "rate", "movesPerBroker", "save"]),
+    )
+    .addOption(dryRunOption().conflicts("execute"))
+    .option(
+      "--replication-factor <count>",
+      "new number of replicas of each partition; takes the options below",
+      integerOf,
+    );
+  withPlanOptions(alter).action(run(alterTopic));
   addClientCommand(topic, "delete <topic>", "delete a topic and its messages")
     .addOption(yesOption())
     .action(run(deleteTopic));
@@ -123,8 +141,19 @@ async function createTopic(client: QuorateClient, name: string, options: CreateO
 async function alterTopic(
   client: QuorateClient,
   name: string,
-  { partitions, dryRun }: { readonly partitions: number; readonly dryRun?: boolean },
+  {
+    partitions,
+    replicationFactor,
+    dryRun,
+    ...options
+  }: Omit<CreateOptions, "config"> & PlanOptions,
 ): Promise<Output> {
+  if (replicationFactor !== undefined) {
+    const target = { topic_name: name, replication_factor: replicationFactor };
+    return runPlan(client, { goal: "replication-factor", ...target }, options);
+  }
+  if (partitions === undefined)
+    throw usageError("--partitions or --replication-factor is required.");
   const change = { partitions_count: partitions, validate_only: dryRun };
   const { value } = await client.topics.addPartitions(name, change);
   const verb = dryRun ? "would have" : "now has";

@@ -1,12 +1,25 @@
-// `quorate demo`: silences and revives the brokers of a running demo.
+// `quorate demo`: adds, silences and revives the brokers of a running demo.
 
 import { Argument, type Command } from "commander";
 import { DEMO_DATA, setSilent } from "../../host/local/demo/demo.ts";
-import { DEMO_RACKS } from "../../host/local/demo/demo-metadata.ts";
+import { DEMO_RACKS, SPARE_BROKER_IDS } from "../../host/local/demo/demo-metadata.ts";
 import { changeOutput, show } from "../command/output.ts";
 
 export function addDemoCommands(program: Command): void {
   const demo = program.command("demo").description("control the brokers of `quorate start --demo`");
+  demo
+    .command("add")
+    .description("start further brokers, which have no replicas")
+    .addArgument(new Argument("<broker...>", "broker ids").choices(SPARE_BROKER_IDS.map(String)))
+    .option("--data <folder>", "data folder of the demo", DEMO_DATA)
+    .action((brokers: string[], { data }: { data: string }) => {
+      for (const id of brokers.map(Number)) {
+        setSilent(data, id, false);
+        show(
+          changeOutput(`Broker ${id} is joining in rack ${DEMO_RACKS.get(id)}.`, { broker_id: id }),
+        );
+      }
+    });
   const commands = [
     [
       "silence",

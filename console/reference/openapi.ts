@@ -86,6 +86,8 @@ const VALUES: Readonly<Record<string, unknown>> = {
   topic_name: "orders",
   resource_name: "orders",
   broker_id: 11,
+  broker_ids: [13],
+  rate_bytes_per_second: 104_857_600,
   controller_id: 1,
   controllers: [{ id: 1, host: "127.0.0.1", port: 9093 }],
   partition_id: 0,
@@ -119,6 +121,7 @@ const BODIES: Readonly<Record<string, object>> = {
     broker_id: 21,
     listeners: [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092 }],
   },
+  startOperation: { goal: "rebalance", validate_only: true },
   setScramCredential: { password: "replace-this-password" },
   alterClientQuotas: {
     entity: { user: "alice" },

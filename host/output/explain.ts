@@ -14,7 +14,9 @@ export function explain(error: unknown, principal = ""): string {
   if (!(error instanceof QuorateError)) {
     return printable(error instanceof Error ? error.message : String(error));
   }
-  const message = error.errorCode === UNKNOWN_TOPIC ? UNKNOWN_TOPIC_TEXT : error.message;
+  const namesPartition = /^Partition \d+ of topic/.test(error.message);
+  const message =
+    error.errorCode === UNKNOWN_TOPIC && !namesPartition ? UNKNOWN_TOPIC_TEXT : error.message;
   const parts = [printable(message).replace(/(?<![.?])$/, ".")];
   if (error.isOutcomeUnknown) {
     parts.push("The change may have been applied. Check before retrying.");

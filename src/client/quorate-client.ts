@@ -14,6 +14,7 @@ import { GatewayArea } from "./areas/gateway.ts";
 import { ClientMetricsConfigsArea, GroupConfigsArea } from "./areas/group-configs.ts";
 import { HistoryArea } from "./areas/history.ts";
 import { LogArea } from "./areas/log.ts";
+import { OperationsArea } from "./areas/operations.ts";
 import { PartitionsArea } from "./areas/partitions.ts";
 import { ControllersArea, FeaturesArea, QuorumArea } from "./areas/quorum.ts";
 import { QuotasArea } from "./areas/quotas.ts";
@@ -32,6 +33,7 @@ import { type Fetch, Transport } from "./http/transport.ts";
 
 export type { AclDeletion, AclEntry, AclFilter } from "./areas/acls.ts";
 export type { LogFilter, RawLog } from "./areas/log.ts";
+export type { PlanGoal } from "./areas/operations.ts";
 export type { ScramCredential } from "./areas/scram-users.ts";
 export type * from "./generated/types.ts";
 export type { ApiResponse } from "./http/api-response.ts";
@@ -79,6 +81,7 @@ export class QuorateClient {
   readonly topics: TopicsArea;
   readonly partitions: PartitionsArea;
   readonly reassignments: ReassignmentsArea;
+  readonly operations: OperationsArea;
   readonly elections: ElectionsArea;
   readonly topicConfigs: TopicConfigsArea;
   readonly brokerConfigs: BrokerConfigsArea;
@@ -122,6 +125,7 @@ export class QuorateClient {
     this.topics = new TopicsArea(calls);
     this.partitions = new PartitionsArea(calls);
     this.reassignments = new ReassignmentsArea(calls);
+    this.operations = new OperationsArea(calls);
     this.elections = new ElectionsArea(calls);
     this.topicConfigs = new TopicConfigsArea(calls);
     this.brokerConfigs = new BrokerConfigsArea(calls);

@@ -4,18 +4,22 @@ import { APIS } from "../protocol/apis.ts";
 import type { BrokerSessions } from "../state/brokers/broker-sessions.ts";
 import { kraftVersionOf } from "../state/features/features.ts";
 import type { BrokerState } from "../state/model/metadata-view.ts";
+import { describeOperation, type OperationStatus } from "../state/operations/operation-status.ts";
 import type { Leadership } from "./active/leadership.ts";
 import {
   type BrokerFacts,
   type ControllerFacts,
   type LatencyFacts,
   type MetadataFacts,
+  type OperationFacts,
   type RaftFacts,
   type RuntimeFacts,
   UNFORMATTED_MEMBER,
 } from "./api/controller-facts.ts";
+import { isStalled } from "./api/operations.ts";
 import type { StorageFacts } from "./api/snapshots.ts";
 import type { Following } from "./following/following.ts";
+import type { QuorumClock } from "./health/quorum-clock.ts";
 import type { ControllerMetrics } from "./quorum/controller-metrics.ts";
 import type { LocalMetadata } from "./quorum/local-metadata.ts";
 import type { QuorumParts } from "./quorum/quorum-description.ts";
@@ -26,6 +30,7 @@ import type { Settings } from "./quorum/settings.ts";
 interface MetricsParts extends QuorumParts {
   readonly settings: Settings;
   readonly leadership: Leadership;
+  readonly clock: QuorumClock;
   readonly following: Following | null;
 }
 
@@ -84,7 +89,7 @@ function readRaft(parts: MetricsParts, nowMs: number): RaftFacts {
 }
 
 function readMetadataFacts(
-  { replica, metadata, leadership }: MetricsParts,
+  { replica, metadata, leadership, clock }: MetricsParts,
   nowMs: number,
 ): MetadataFacts | null {
   const { log } = metadata;
@@ -95,8 +100,19 @@ function readMetadataFacts(
   return {
     brokers: view.brokers().map((broker) => brokerFacts(broker, sessions, nowMs)),
     counts: log.counter.counts(() => view, nowMs),
+    operation: operationFacts(describeOperation(view, clock.timeMs(nowMs))),
     rememberedAnswers: view.storedResponseCount(),
     features: { ...Object.fromEntries(view.features()), "kraft.version": kraftVersionOf(view) },
+  };
+}
+
+function operationFacts(status: OperationStatus | null): OperationFacts | null {
+  if (status === null || status.endedMs !== null) return null;
+  return {
+    isPaused: status.state === "paused",
+    isStalled: isStalled(status),
+    activeMoves: status.moves.length,
+    remainingMoves: status.remainingMoves ?? 0,
   };
 }
 

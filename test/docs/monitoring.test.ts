@@ -92,6 +92,21 @@ test("a certificate fires its alert in the last week before it expires", async (
   });
 });
 
+test("an operation fires an alert once the destination of a move is gone", async () => {
+  const gateway = await healthy();
+  await gateway.ask("POST", "/topics", { topic_name: "t" });
+  await gateway.join(12);
+  await gateway.ask("DELETE", "/brokers/11");
+  gateway.cluster.run(1000);
+  const copying = await seriesOf("copying", gateway);
+  await gateway.ask("POST", "/brokers/12:unregister");
+  expectResults([...copying, ...(await seriesOf("stalled", gateway))], {
+    'max by (alertname, instance) (ALERTS{alertstate="firing",alertname=~"Operation.*"})': [
+      '{alertname="OperationStalled",instance="stalled"}',
+    ],
+  });
+});
+
 const alertOf = (fault: string): string =>
   fault.replaceAll(/(?:^|-)(\w)/g, (_, first: string) => first.toUpperCase());
 

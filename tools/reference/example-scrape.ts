@@ -34,6 +34,7 @@ const FACTS: Required<ControllerFacts> = {
       { brokerId: 2, registration: "active", inControlledShutdown: false, sinceHeartbeatMs: 0 },
     ],
     counts: ZERO_COUNTS,
+    operation: null,
     rememberedAnswers: 0,
     features: { "metadata.version": 1 },
   },

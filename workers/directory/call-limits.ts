@@ -194,7 +194,7 @@ function isEmptyLog(reply: ApiReply): boolean {
 }
 
 function isChange({ kind }: ApiRequest): boolean {
-  return kind === "write" || kind === "change-token";
+  return kind === "write" || kind === "change-operation" || kind === "change-token";
 }
 
 function weightOf(request: ApiRequest): number {

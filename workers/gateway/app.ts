@@ -81,7 +81,7 @@ export function createApp<E extends object>(
 
 function middlewareOf(route: Route, loginLimit: Middleware): Middleware[] {
   const { method, worksOnFollower = method === "GET", permission, createsCluster } = route;
-  const chain = worksOnFollower ? [] : [refuseOnFollower];
+  const chain = worksOnFollower ? [] : [refuseOnFollower(route.followerAdvice)];
   if (permission !== null) chain.push(loginLimit, createsCluster ? identifyCreator : identify);
   return chain;
 }

@@ -4,6 +4,7 @@ import { accessTokenRoutes } from "./routes/access-tokens.ts";
 import { aclRoutes } from "./routes/acls.ts";
 import { backupRoutes } from "./routes/backups.ts";
 import { brokerConfigRoutes } from "./routes/broker-configs.ts";
+import { brokerRemovalRoutes } from "./routes/broker-removals.ts";
 import { brokerRoutes } from "./routes/brokers.ts";
 import { clusterHealthRoutes } from "./routes/cluster-health.ts";
 import { clusterRoutes } from "./routes/clusters.ts";
@@ -18,7 +19,9 @@ import { healthRoutes } from "./routes/health.ts";
 import { historyRoutes } from "./routes/history.ts";
 import { logRoutes } from "./routes/log.ts";
 import { metricsRoutes } from "./routes/metrics.ts";
+import { operationRoutes } from "./routes/operations.ts";
 import { partitionRoutes } from "./routes/partitions.ts";
+import { planRoutes } from "./routes/plans.ts";
 import { quorumRoutes } from "./routes/quorum.ts";
 import { quotaRoutes } from "./routes/quotas.ts";
 import { reassignmentRoutes } from "./routes/reassignments.ts";
@@ -48,6 +51,9 @@ export const CLUSTER_ROUTES: readonly Route[] = [
   ...topicRoutes,
   ...partitionRoutes,
   ...electionRoutes,
+  ...planRoutes,
+  ...operationRoutes,
+  ...brokerRemovalRoutes,
   ...accessTokenRoutes,
   ...delegationTokenRoutes,
   ...aclRoutes,

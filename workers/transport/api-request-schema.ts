@@ -74,6 +74,12 @@ const writeApi = keyOf<WriteApi>({
   ...{ addRaftVoter: 0, removeRaftVoter: 0 },
 });
 
+const planGoals = [
+  kind("decommission", { brokerIds: list(int32) }),
+  kind("rebalance", {}),
+  kind("replication-factor", { topic: text, replicationFactor: integer(1, 2 ** 15 - 1) }),
+];
+
 const read = v.variant("what", [
   what(["cluster", "features", "brokers", "controllers", "heartbeats", "quorum"], {}),
   what(["all-broker-configs"], { page }),
@@ -95,6 +101,8 @@ const read = v.variant("what", [
   what(["configs"], { resource }),
   what(["config-resources"], { type: v.picklist(["group", "client-metrics"]), page }),
   what(["reassignments"], { topic: orNull(text), page }),
+  what(["plan"], { goal: v.variant("kind", planGoals), page }),
+  what(["operation"], {}),
   what(["delegation-tokens"], { owner: orNull(text), page }),
   what(["acls"], {
     filter: v.object({
@@ -181,6 +189,20 @@ const document = v.object({
   ),
 });
 
+const assignment = v.object({ topic: text, partitionIndex: int32, replicas: list(int32) });
+const operationChange = v.variant("what", [
+  what(["start"], {
+    operationId: uuid,
+    goal: v.variant("kind", [...planGoals, kind("assignments", { partitions: list(assignment) })]),
+    rateBytesPerSecond: v.optional(integer(0)),
+    maxMovesPerBroker: v.optional(int32),
+    validateOnly: flag,
+  }),
+  what(["pause", "resume", "cancel"], {}),
+  what(["rate"], { rateBytesPerSecond: integer(0) }),
+  what(["recommission"], { brokerIds: list(int32) }),
+]);
+
 const request = v.variant("kind", [
   write,
   kind("read", {
@@ -222,6 +244,7 @@ const request = v.variant("kind", [
       bytes: v.instance(Uint8Array),
     }),
   }),
+  kind("change-operation", { sender: identity, change: operationChange }),
   kind("change-token", { sender: identity, change: tokenChange }),
   kind("transfer-leadership", { sender: identity, controllerId: int32 }),
   kind("snapshot", {

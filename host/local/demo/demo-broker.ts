@@ -42,6 +42,11 @@ export class DemoBroker {
     return !this.#isFenced && !this.#options.isSilent();
   }
 
+  /** Whether the broker has joined, and is not active now. */
+  get isMissing(): boolean {
+    return this.#brokerEpoch !== null && !this.isActive;
+  }
+
   /** The end of the metadata log, as far as this broker has fetched it. */
   get endOffset(): number {
     return Number(this.#position.endOffset);

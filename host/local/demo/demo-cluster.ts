@@ -1,4 +1,4 @@
-// The cluster of `quorate start --demo`: three simulated brokers, whose replicas catch up as soon as they are active.
+// The cluster of `quorate start --demo`: simulated brokers, whose replicas catch up as soon as they are active, or at the rate of an operation.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { KafkaPartition, QuorateClient } from "../../../src/client/quorate-client.ts";
@@ -14,6 +14,8 @@ export const DEMO_PROPERTIES = {
 
 const POLL_MS = 100;
 const CATCH_UP_MS = 1000;
+/** The simulated size of a partition. */
+const PARTITION_BYTES = 2 ** 20;
 const JOIN_TIMEOUT_MS = 30_000;
 
 export class DemoCluster {
@@ -43,7 +45,7 @@ export class DemoCluster {
     }
     for (
       const endMs = performance.now() + JOIN_TIMEOUT_MS;
-      this.#activeIds().length < DEMO_RACKS.size;
+      [...this.#brokers].some(([id, { isActive }]) => !isActive && !isSilent(id));
       await sleep(POLL_MS)
     ) {
       if (performance.now() > endMs)
@@ -73,14 +75,17 @@ export class DemoCluster {
       if (state === handled) continue;
       // A failure, as during an election, is retried in the next round.
       handled = await this.#expandIsrs().then(
-        () => state,
+        (isDone) => (isDone ? state : ""),
         () => "",
       );
     }
   }
 
-  async #expandIsrs(): Promise<void> {
+  /** Returns false if a throttle delays some replicas. */
+  async #expandIsrs(): Promise<boolean> {
     const active = this.#activeIds();
+    const lacksBroker = [...this.#brokers.values()].some(({ isMissing }) => isMissing);
+    let isDone = true;
     for (const state of ["under_replicated", "reassigning"] as const) {
       for await (const { value } of this.#client.partitions
         .listByState(state, { signal: this.#stop.signal })
@@ -89,10 +94,32 @@ export class DemoCluster {
           (partition) => withActiveReplicas(partition, active) ?? [],
         );
         // The same silent broker is missing on the other pages, of which there can be thousands.
-        if (expanded.length === 0 && active.length < DEMO_RACKS.size) break;
-        await this.#alterIsrs(expanded);
+        if (expanded.length === 0 && lacksBroker) break;
+        const copied = await this.#withoutThrottled(expanded);
+        isDone &&= copied.length === expanded.length;
+        await this.#alterIsrs(copied);
       }
     }
+    return isDone;
+  }
+
+  /** Leaves out the partitions that an operation has not had the time to copy. */
+  async #withoutThrottled(
+    partitions: readonly KafkaPartition[],
+  ): Promise<readonly KafkaPartition[]> {
+    if (partitions.length === 0) return partitions;
+    const { value: operation } = await this.#client.operations.current({
+      signal: this.#stop.signal,
+    });
+    if (operation === null || operation.rate_bytes_per_second === 0) return partitions;
+    const copyMs = (1000 * PARTITION_BYTES) / operation.rate_bytes_per_second;
+    const copying = operation.moves.filter(({ age_ms }) => age_ms < copyMs);
+    return partitions.filter(
+      ({ topic_name, partition_id }) =>
+        !copying.some(
+          (move) => move.topic_name === topic_name && move.partition_id === partition_id,
+        ),
+    );
   }
 
   async #alterIsrs(partitions: readonly KafkaPartition[]): Promise<void> {

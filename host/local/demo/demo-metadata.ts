@@ -7,7 +7,13 @@ export const DEMO_RACKS: ReadonlyMap<number, string> = new Map([
   [11, "zone-a"],
   [12, "zone-b"],
   [13, "zone-c"],
+  [14, "zone-a"],
+  [15, "zone-b"],
+  [16, "zone-c"],
 ]);
+
+/** The brokers that join only after `quorate demo add`. */
+export const SPARE_BROKER_IDS: readonly number[] = [14, 15, 16];
 
 const TOPICS = [
   { name: "orders", partitions: 6, replicas: 3, configs: { "min.insync.replicas": "2" } },

@@ -5,14 +5,14 @@ import { join } from "node:path";
 import type { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { createPrivateFolder, writePrivateFile } from "../../storage/secrets/private-files.ts";
 import { DemoCluster } from "./demo-cluster.ts";
-import { DEMO_RACKS } from "./demo-metadata.ts";
+import { DEMO_RACKS, SPARE_BROKER_IDS } from "./demo-metadata.ts";
 
 /** The default data folder. It keeps simulated brokers out of a real cluster. */
 export const DEMO_DATA = ".quorate-demo";
 
 const silentFolder = (data: string): string => join(data, "silent-brokers");
 
-/** Starts the brokers, none of them silent; returns the function that stops them. */
+/** Starts the brokers; returns the function that stops them. Only spare brokers without a registration are silent. */
 export async function startDemo(client: QuorateClient, data: string): Promise<() => Promise<void>> {
   const brokers = await client.brokers.list().all();
   if (
@@ -27,6 +27,8 @@ export async function startDemo(client: QuorateClient, data: string): Promise<()
   const close = (): Promise<void> => cluster.close().then(removeFolder);
   removeFolder();
   createPrivateFolder(folder);
+  for (const id of SPARE_BROKER_IDS)
+    setSilent(data, id, !brokers.some(({ broker_id }) => broker_id === id));
   try {
     await cluster.start((brokerId) => existsSync(join(folder, String(brokerId))));
   } catch (error) {

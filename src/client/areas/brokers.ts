@@ -6,6 +6,10 @@ import type {
   KafkaBrokerHeartbeat,
   KafkaBrokerList,
   KafkaBrokerRegistration,
+  KafkaBrokerRemoval,
+  KafkaBrokerRemovalList,
+  KafkaBrokerTask,
+  KafkaBrokerTaskList,
   KafkaBrokerUnregistration,
   KafkaPartitionList,
   KafkaReplicaList,
@@ -13,7 +17,7 @@ import type {
   SendHeartbeatRequest,
 } from "../generated/types.ts";
 import type { ApiResponse } from "../http/api-response.ts";
-import type { ListOptions, ReadOptions, WriteOptions } from "../http/call-options.ts";
+import type { CallOptions, ListOptions, ReadOptions, WriteOptions } from "../http/call-options.ts";
 import { Area } from "./area.ts";
 
 export interface BrokerOptions extends ReadOptions {
@@ -57,6 +61,36 @@ export class BrokersArea extends Area {
     options: WriteOptions = {},
   ): Promise<ApiResponse<KafkaBrokerHeartbeat>> {
     return this.calls.call("sendHeartbeat", { params: { broker_id: broker }, body }, options);
+  }
+
+  /** Starts to move all replicas off a broker. `operations.start` has more options. */
+  decommission(
+    broker: number,
+    options: CallOptions = {},
+  ): Promise<ApiResponse<KafkaBrokerRemoval>> {
+    return this.calls.call("decommissionBroker", { params: { broker_id: broker } }, options);
+  }
+
+  decommissionMany(
+    brokers: readonly number[],
+    options: CallOptions = {},
+  ): Promise<ApiResponse<KafkaBrokerRemovalList>> {
+    return this.calls.call("decommissionBrokers", { body: { broker_ids: brokers } }, options);
+  }
+
+  /** A task for each broker that the latest operation decommissions. */
+  listTasks(options: ReadOptions = {}): Listing<KafkaBrokerTaskList> {
+    return this.calls.list("listBrokerTasks", {}, options);
+  }
+
+  /** Fails with status 404 unless the latest operation decommissions the broker. */
+  getTask(broker: number, options: ReadOptions = {}): Promise<ApiResponse<KafkaBrokerTask>> {
+    return this.calls.call("getBrokerTask", { params: { broker_id: broker } }, options);
+  }
+
+  /** Lets decommissioned brokers get replicas again. Moves nothing. */
+  recommission(brokers: readonly number[], options: CallOptions = {}): Promise<ApiResponse<null>> {
+    return this.calls.call("recommissionBrokers", { body: { broker_ids: brokers } }, options);
   }
 
   /** Removes the registration of a broker, and moves none of its replicas. */

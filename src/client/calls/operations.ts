@@ -17,6 +17,21 @@ export type ListId = {
     : never;
 }[OperationId];
 
+/** The uses of POST and PATCH that are safe to repeat without an idempotency key. */
+const REPEATABLE: readonly OperationId[] = [
+  "createSnapshot",
+  "startVerification",
+  "updateCluster",
+  "undeleteCluster",
+  "startOperation",
+  "pauseOperation",
+  "resumeOperation",
+  "cancelOperation",
+  "throttleOperation",
+  "decommissionBrokers",
+  "recommissionBrokers",
+];
+
 export function operationOf(id: OperationId): Operation {
   return { ...ENDPOINTS[id], retryOn: retryOn(id) };
 }
@@ -24,8 +39,7 @@ export function operationOf(id: OperationId): Operation {
 function retryOn(id: OperationId): Operation["retryOn"] {
   // After a 503 the creation of a cluster must be completed. After a lost response a retry could only fail with 409.
   if (id === "createCluster") return "unavailable";
-  if (id === "createSnapshot" || id === "startVerification") return "any-error";
-  if (id === "updateCluster" || id === "undeleteCluster") return "any-error";
+  if (REPEATABLE.includes(id)) return "any-error";
   const { method, takesKey } = ENDPOINTS[id];
   const isIdempotent = takesKey === true || (method !== "POST" && method !== "PATCH");
   // Without a key, a retry after a lost response could create a second access token.

@@ -48,6 +48,7 @@ export interface Responses {
   registerBroker: types.KafkaBrokerRegistration;
   unregisterBroker: types.KafkaBrokerUnregistration;
   getBroker: types.KafkaBroker;
+  decommissionBroker: types.KafkaBrokerRemoval;
   sendHeartbeat: types.KafkaBrokerHeartbeat;
   listBrokerPartitions: types.KafkaPartitionList;
   listBrokerReplicas: types.KafkaReplicaList;
@@ -86,6 +87,17 @@ export interface Responses {
   listReplicas: types.KafkaReplicaList;
   getReplica: types.KafkaReplica;
   electLeaders: types.KafkaElectionResultList;
+  getReassignmentPlan: types.KafkaReassignmentPlan;
+  listOperations: types.KafkaOperationList;
+  startOperation: types.KafkaOperation;
+  pauseOperation: types.KafkaOperation;
+  resumeOperation: types.KafkaOperation;
+  cancelOperation: types.KafkaOperation;
+  throttleOperation: types.KafkaOperation;
+  recommissionBrokers: null;
+  decommissionBrokers: types.KafkaBrokerRemovalList;
+  listBrokerTasks: types.KafkaBrokerTaskList;
+  getBrokerTask: types.KafkaBrokerTask;
   listAccessTokens: types.KafkaAccessTokenList;
   createAccessToken: types.KafkaAccessTokenShown;
   getAccessToken: types.KafkaAccessToken;
@@ -278,6 +290,10 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, Endpoint>> = {
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}",
     takesOffset: true,
   },
+  decommissionBroker: {
+    method: "DELETE",
+    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}",
+  },
   sendHeartbeat: {
     method: "POST",
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/heartbeats",
@@ -459,6 +475,39 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, Endpoint>> = {
     method: "POST",
     path: "/kafka/v3/clusters/{cluster_id}/elections",
     takesKey: true,
+  },
+  getReassignmentPlan: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/reassignment-plan",
+    takesOffset: true,
+  },
+  listOperations: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/operations",
+    takesOffset: true,
+  },
+  startOperation: { method: "POST", path: "/kafka/v3/clusters/{cluster_id}/operations" },
+  pauseOperation: { method: "POST", path: "/kafka/v3/clusters/{cluster_id}/operations:pause" },
+  resumeOperation: { method: "POST", path: "/kafka/v3/clusters/{cluster_id}/operations:resume" },
+  cancelOperation: { method: "POST", path: "/kafka/v3/clusters/{cluster_id}/operations:cancel" },
+  throttleOperation: {
+    method: "POST",
+    path: "/kafka/v3/clusters/{cluster_id}/operations:throttle",
+  },
+  recommissionBrokers: {
+    method: "POST",
+    path: "/kafka/v3/clusters/{cluster_id}/brokers:recommission",
+  },
+  decommissionBrokers: { method: "POST", path: "/kafka/v3/clusters/{cluster_id}/brokers:delete" },
+  listBrokerTasks: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/brokers/-/tasks",
+    takesOffset: true,
+  },
+  getBrokerTask: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/tasks/remove-broker",
+    takesOffset: true,
   },
   listAccessTokens: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/access-tokens" },
   createAccessToken: { method: "POST", path: "/kafka/v3/clusters/{cluster_id}/access-tokens" },

@@ -643,6 +643,130 @@ export interface KafkaReassignmentResultList {
   }[];
 }
 
+export interface KafkaOperation {
+  readonly kind: "KafkaOperation";
+  readonly metadata: { readonly self: string; readonly resource_name: string };
+  readonly cluster_id: string;
+  readonly operation_id: string;
+  readonly goal: "decommission" | "rebalance" | "replication-factor" | "assignments";
+  readonly broker_ids: readonly number[];
+  /** Null without a topic that the caller may describe. */
+  readonly topic_name: string | null;
+  readonly replication_factor: number | null;
+  readonly state: "running" | "paused" | "cancelling" | "completed" | "cancelled";
+  readonly pause_reason: string | null;
+  /** Whether a move makes no progress, or all remaining ones are blocked. */
+  readonly is_stalled: boolean;
+  readonly principal: string;
+  readonly started_timestamp_ms: number;
+  readonly ended_timestamp_ms: number | null;
+  /** For each broker; 0 without a throttle. */
+  readonly rate_bytes_per_second: number;
+  readonly max_moves_per_broker: number;
+  readonly finished_moves: number;
+  /** Includes those in progress. Null until the controller has a plan. */
+  readonly remaining_moves: number | null;
+  /** The moves in progress. */
+  readonly moves: readonly {
+    /** Null without a topic that the caller may describe. */
+    readonly topic_name: string | null;
+    readonly partition_id: number | null;
+    readonly from_replicas: readonly number[];
+    readonly to_replicas: readonly number[];
+    readonly age_ms: number;
+    readonly stall_reason: string | null;
+  }[];
+  readonly blocked_count: number;
+  /** The first of the partitions that cannot move now. */
+  readonly blockers: readonly {
+    /** Null without a topic that the caller may describe. */
+    readonly topic_name: string | null;
+    readonly partition_id: number | null;
+    readonly reason: string;
+  }[];
+  /** The brokers that get no new replicas, because of this or an earlier decommission. */
+  readonly leaving_broker_ids: readonly number[];
+}
+
+export interface KafkaOperationList {
+  readonly kind: "KafkaOperationList";
+  readonly metadata: { readonly self: string; readonly next: string | null };
+  readonly data: readonly KafkaOperation[];
+}
+
+export interface KafkaReassignmentPlan {
+  readonly kind: "KafkaReassignmentPlan";
+  readonly metadata: { readonly self: string; readonly next: string | null };
+  readonly data: readonly {
+    readonly topic_name: string;
+    readonly partition_id: number;
+    readonly from_replicas: readonly number[];
+    readonly to_replicas: readonly number[];
+  }[];
+  /** The partitions that change, also in topics that the caller may not describe. */
+  readonly move_count: number;
+  /** The replicas that brokers have to copy. */
+  readonly copies: number;
+  /** No plan with equally even counts has fewer copies. The optimum can be higher. */
+  readonly copies_lower_bound: number;
+  readonly rack_violations_before: number;
+  readonly rack_violations_after: number;
+  readonly brokers: readonly {
+    readonly broker_id: number;
+    readonly rack: string | null;
+    readonly replicas_before: number;
+    readonly replicas_after: number;
+    readonly preferred_leaders_before: number;
+    readonly preferred_leaders_after: number;
+  }[];
+  readonly blocked_count: number;
+  /** The first of the partitions that cannot move now. */
+  readonly blockers: readonly {
+    /** Null without a topic that the caller may describe. */
+    readonly topic_name: string | null;
+    readonly partition_id: number | null;
+    readonly reason: string;
+  }[];
+  readonly warnings: readonly string[];
+}
+
+export interface KafkaBrokerRemoval {
+  readonly kind: "KafkaBrokerRemoval";
+  readonly metadata: { readonly self: string; readonly resource_name: string };
+  readonly cluster_id: string;
+  readonly broker_id: number;
+  readonly broker: { readonly related: string };
+  readonly broker_task: { readonly related: string };
+}
+
+export interface KafkaBrokerRemovalList {
+  readonly kind: "KafkaBrokerRemovalList";
+  readonly metadata: { readonly self: string; readonly next: string | null };
+  readonly data: readonly KafkaBrokerRemoval[];
+}
+
+export interface KafkaBrokerTask {
+  readonly kind: "KafkaBrokerTask";
+  readonly metadata: { readonly self: string; readonly resource_name: string };
+  readonly cluster_id: string;
+  readonly broker_id: number;
+  readonly task_type: "remove-broker";
+  readonly task_status: "IN_PROGRESS" | "SUCCESS" | "FAILED";
+  readonly shutdown_scheduled: boolean;
+  readonly sub_task_statuses: {
+    readonly partition_reassignment_status: "IN_PROGRESS" | "COMPLETED" | "CANCELED";
+  };
+  readonly created_at: string;
+  readonly updated_at: string;
+  readonly broker: { readonly related: string };
+}
+
+export interface KafkaBrokerTaskList {
+  readonly kind: "KafkaBrokerTaskList";
+  readonly metadata: { readonly self: string; readonly next: string | null };
+  readonly data: readonly KafkaBrokerTask[];
+}
+
 export interface KafkaGroupConfig {
   readonly kind: "KafkaGroupConfig";
   readonly metadata: { readonly self: string; readonly resource_name: string };
@@ -1575,6 +1699,64 @@ export interface ElectLeadersRequest {
     | null
     | undefined;
 }
+
+/**
+ * The request body of startOperation ("Start an operation"). The goal decommission takes
+ * broker_ids, replication-factor takes topic_name and replication_factor, and assignments
+ * takes assignments. Refused during another operation, and in a quorum with Apache
+ * controllers.
+ */
+export interface StartOperationRequest {
+  readonly goal: "decommission" | "rebalance" | "replication-factor" | "assignments";
+  readonly broker_ids?: readonly number[] | undefined;
+  readonly topic_name?: string | undefined;
+  readonly replication_factor?: number | undefined;
+  readonly assignments?:
+    | readonly {
+        readonly topic_name: string;
+        readonly partition_id: number;
+        readonly replicas: readonly number[];
+      }[]
+    | undefined;
+  /**
+   * The replication throttle of each broker; 0 for none. An operation starts with 50 MiB/s by
+   * default.
+   */
+  readonly rate_bytes_per_second?: number | undefined;
+  /** The concurrent moves from and to each broker. Default: 5. */
+  readonly max_moves_per_broker?: number | undefined;
+  /**
+   * A Kafka UUID. If the latest operation has this id, the request only describes it. Default:
+   * a random UUID.
+   */
+  readonly operation_id?: string | undefined;
+  /** Default: false. */
+  readonly validate_only?: boolean | undefined;
+}
+
+/** The request body of throttleOperation ("Change the rate of the operation"). */
+export interface ThrottleOperationRequest {
+  /**
+   * The replication throttle of each broker; 0 for none. An operation starts with 50 MiB/s by
+   * default.
+   */
+  readonly rate_bytes_per_second: number;
+}
+
+/**
+ * The request body of recommissionBrokers ("Let decommissioned brokers get replicas again").
+ * Moves nothing. A rebalance fills them.
+ */
+export interface RecommissionBrokersRequest {
+  readonly broker_ids: readonly number[];
+}
+
+/**
+ * The request body of decommissionBrokers ("Decommission several brokers"). Starts an
+ * operation that moves all replicas to other brokers. It neither stops nor unregisters a
+ * broker.
+ */
+export type DecommissionBrokersRequest = RecommissionBrokersRequest;
 
 /**
  * The request body of createAccessToken ("Create an access token"). The token has the

@@ -27,7 +27,7 @@ const TIME_UNITS = [
   [60_000, "min"],
   [1000, "s"],
 ] as const;
-const SIZE_UNITS = [
+export const SIZE_UNITS = [
   [2 ** 40, "TiB"],
   [2 ** 30, "GiB"],
   [2 ** 20, "MiB"],

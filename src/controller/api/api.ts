@@ -16,6 +16,7 @@ import type { ControllerStatus } from "./controller-status.ts";
 import type { FormatDocument } from "./format-document.ts";
 import type { Idempotency } from "./idempotency.ts";
 import type { LogRecordJson } from "./log-record.ts";
+import type { PlanGoal, RequestedChange, VisibleOperation } from "./operations.ts";
 import type { ProbeRequest } from "./probe.ts";
 import type { ImageItem, ReadResult } from "./read-result.ts";
 import type { RequestIdentity } from "./request-identity.ts";
@@ -147,6 +148,8 @@ export type MetadataRead =
       readonly topic: string | null;
       readonly page: Page;
     }
+  | { readonly what: "plan"; readonly goal: PlanGoal; readonly page: Page }
+  | { readonly what: "operation" }
   | { readonly what: "acls"; readonly filter: AclFilter; readonly page: Page }
   | { readonly what: "quotas"; readonly page: Page }
   | { readonly what: "scram-credentials"; readonly page: Page }
@@ -226,6 +229,12 @@ export type ApiRequest =
       readonly kind: "change-token";
       readonly sender: RequestIdentity | null;
       readonly change: TokenChange;
+    }
+  /** Active controller: starts or controls the operation that moves replicas. Safe to repeat. */
+  | {
+      readonly kind: "change-operation";
+      readonly sender: RequestIdentity;
+      readonly change: RequestedChange;
     }
   /** Active controller: hands over to a voter and replies `not-controller`, so that the call is repeated at the successor. */
   | {
@@ -333,6 +342,12 @@ export type ApiReply =
   | {
       readonly kind: "token-changed";
       readonly token: AccessTokenFacts;
+      readonly offset: number;
+      readonly epoch: number;
+    }
+  | {
+      readonly kind: "operation-changed";
+      readonly operation: VisibleOperation;
       readonly offset: number;
       readonly epoch: number;
     }

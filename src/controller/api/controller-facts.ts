@@ -55,7 +55,16 @@ export interface BrokerFacts {
   readonly sinceHeartbeatMs: number | null;
 }
 
+/** The operation that moves replicas, while it is in progress. */
+export interface OperationFacts {
+  readonly isPaused: boolean;
+  readonly isStalled: boolean;
+  readonly activeMoves: number;
+  readonly remainingMoves: number;
+}
+
 export interface MetadataFacts {
+  readonly operation: OperationFacts | null;
   readonly brokers: readonly BrokerFacts[];
   /** Null while a large cluster is being counted. */
   readonly counts: ClusterCounts | null;

@@ -6,8 +6,12 @@ export const FOLLOWER_ID = 2 ** 31 - 1;
 /** An older copy fails the check of readiness. An election of Apache's controllers usually takes less time. */
 export const MAX_READY_STALENESS_MS = 10_000;
 
-export const READ_ONLY =
-  "This is a read-only copy of the cluster (`quorate follow`). Send changes to the cluster itself, for example with Kafka's tools. Nothing was changed.";
+/** The error message for a change. */
+export function readOnlyMessage(
+  advice = "Send changes to the cluster itself, for example with Kafka's tools.",
+): string {
+  return `This is a read-only copy of the cluster (\`quorate follow\`). ${advice} Nothing was changed.`;
+}
 
 /** A part of each reply of a follower. Absent in the replies of other controllers. */
 export interface Staleness {

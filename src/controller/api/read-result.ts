@@ -1,5 +1,6 @@
 /** The results of metadata reads: plain data that survives a structured clone. */
 
+import type { ErrorName } from "../../base/error-code.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import type { BatchCause } from "../../protocol/batch-cause.ts";
 import type { LeaderChange } from "../../raft/role-history.ts";
@@ -19,6 +20,7 @@ import type { ClusterCounts } from "../../state/table/cluster-counts.ts";
 import type { AccessTokenFacts } from "./access-tokens.ts";
 import type { ControllerEndpoint } from "./controller-facts.ts";
 import type { BatchPosition, BatchSummary, RetainedOffsets, VoterSetEntry } from "./log-record.ts";
+import type { PlannedMove, PlanSummary, VisibleOperation } from "./operations.ts";
 
 export interface QuorumReplica {
   readonly replicaId: number;
@@ -223,6 +225,22 @@ export type ReadResult =
     } & NextPage)
   | ({ readonly what: "replicas-of-broker" } & FoundPartitions)
   | ({ readonly what: "reassignments" } & FoundPartitions)
+  /** The read has to be repeated at the same offset: at once, or later if another plan is being computed. */
+  | { readonly what: "plan"; readonly progress: "computing" | "waiting" }
+  | {
+      readonly what: "plan";
+      readonly progress: "refused";
+      readonly error: ErrorName;
+      readonly message: string | null;
+    }
+  | ({
+      readonly what: "plan";
+      readonly progress: "done";
+      readonly summary: PlanSummary;
+      readonly moves: readonly PlannedMove[];
+    } & VisiblePage)
+  /** The current operation, or else the last one; null before the first. */
+  | { readonly what: "operation"; readonly operation: VisibleOperation | null }
   | ({
       readonly what: "acls";
       /** True when no authorizer is configured. */

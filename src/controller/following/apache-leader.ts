@@ -7,7 +7,8 @@ import type { WorkBudget } from "../../base/work-budget.ts";
 import { type Position, positionIn, positionRequest } from "../../raft/kafka-substitutes.ts";
 import { majorityOf } from "../../raft/progress/high-watermark.ts";
 import type { Replica } from "../../raft/replica.ts";
-import type { ApiReply } from "../api/api.ts";
+import { APACHE_ADVICE } from "../../state/operations/operation.ts";
+import type { ApiReply, ApiRequest } from "../api/api.ts";
 import type { QuorumDescription } from "../api/read-result.ts";
 import type { PeerMessages } from "../health/peer-messages.ts";
 import type { ElectionHistory } from "../quorum/election-history.ts";
@@ -78,8 +79,12 @@ export class ApacheLeader {
   }
 
   /** The reply to a call that only a Quorate leader can execute. */
-  get refusal(): ApiReply {
-    const message = `The active controller (${this.#parts.replica.leaderId}) is an Apache controller, so the HTTP API serves only reads. Use Kafka's tools, or restart that controller so that another one is elected. Nothing was changed.`;
+  refusalOf({ kind }: ApiRequest): ApiReply {
+    const advice =
+      kind === "change-operation"
+        ? APACHE_ADVICE
+        : "Use Kafka's tools, or restart that controller so that another one is elected.";
+    const message = `The active controller (${this.#parts.replica.leaderId}) is an Apache controller, so the HTTP API serves only reads. ${advice} Nothing was changed.`;
     return { kind: "refused", error: "BROKER_NOT_AVAILABLE", message };
   }
 

@@ -8,7 +8,7 @@ import type { WorkBudget } from "../../base/work-budget.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { METADATA_FEATURE } from "../../state/features/metadata-version.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
-import { MAX_READY_STALENESS_MS, READ_ONLY, type Staleness } from "../api/follower.ts";
+import { MAX_READY_STALENESS_MS, readOnlyMessage, type Staleness } from "../api/follower.ts";
 import type { QuorumDescription } from "../api/read-result.ts";
 import type { PeerMessages } from "../health/peer-messages.ts";
 import type { ElectionHistory } from "../quorum/election-history.ts";
@@ -105,7 +105,7 @@ export class Following {
   refusalOf(request: ApiRequest, nowMs: number): ApiReply | null {
     if (request.kind === "member") return null;
     if (!SERVED.has(request.kind))
-      return { kind: "refused", error: "INVALID_REQUEST", message: READ_ONLY };
+      return { kind: "refused", error: "INVALID_REQUEST", message: readOnlyMessage() };
     if (request.kind === "read" && request.requiresProgress === true) {
       const reason = this.#whyNotReady(nowMs);
       return reason === null ? null : { kind: "stalled", reason };

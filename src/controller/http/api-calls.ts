@@ -12,6 +12,7 @@ import { ApiReads, type ReadParts } from "./api-reads.ts";
 import { TokenRequest } from "./change-token.ts";
 import { executeCopyCall } from "./copy-call.ts";
 import { memberState } from "./member-state.ts";
+import { OperationRequest } from "./operation-call.ts";
 import { executeSnapshotCall, type SnapshotParts } from "./snapshot-calls.ts";
 import { TransferRequest } from "./transfer-call.ts";
 import { executeVerifyCall, type VerifyParts } from "./verify-call.ts";
@@ -22,6 +23,7 @@ export type QuorumCall = Extract<
   {
     kind:
       | "write"
+      | "change-operation"
       | "change-token"
       | "transfer-leadership"
       | "authenticate"
@@ -34,7 +36,13 @@ export type QuorumCall = Extract<
   }
 >;
 
-const LEADER_CALLS = ["write", "change-token", "transfer-leadership", "verify"] as const;
+const LEADER_CALLS = [
+  "write",
+  "change-operation",
+  "change-token",
+  "transfer-leadership",
+  "verify",
+] as const;
 type LeaderCall = Extract<QuorumCall, { kind: (typeof LEADER_CALLS)[number] }>;
 
 type CallParts = ServingParts & ReadParts & SnapshotParts & VerifyParts;
@@ -80,6 +88,8 @@ export class ApiCalls {
       this.#refuseForApacheLeader(request, reply);
     } else if (request.kind === "write") {
       dispatcher.submit(new WriteRequest(parts, request, reply));
+    } else if (request.kind === "change-operation") {
+      dispatcher.submit(new OperationRequest(parts, request, reply));
     } else if (request.kind === "change-token") {
       dispatcher.submit(new TokenRequest(parts, request, reply));
     } else if (request.kind === "transfer-leadership") {
@@ -101,7 +111,7 @@ export class ApiCalls {
     const { apacheLeader, replica, scheduler } = this.#parts;
     const { sender } = request;
     if (sender === null) {
-      reply(apacheLeader.refusal);
+      reply(apacheLeader.refusalOf(request));
       return;
     }
     const isTransfer = request.kind === "transfer-leadership";
@@ -111,7 +121,7 @@ export class ApiCalls {
       else if (isTransfer && request.controllerId === replica.leaderId) {
         const { offset, epoch } = result;
         reply({ kind: "leadership", errorCode: ErrorCode.NONE, errorMessage: null, offset, epoch });
-      } else reply(apacheLeader.refusal);
+      } else reply(apacheLeader.refusalOf(request));
     });
   }
 }

@@ -26,6 +26,7 @@ import type { QuorumParts } from "../quorum/quorum-description.ts";
 import { describeQuorumForApi } from "../quorum/quorum-description.ts";
 import type { Settings } from "../quorum/settings.ts";
 import { InvalidPositionError } from "../reads/page-position.ts";
+import { PlanCache } from "../reads/plan-cache.ts";
 import { readMetadata } from "../reads/read-metadata.ts";
 import { metricsDenial, permissionDenial, readDenial } from "../reads/read-permissions.ts";
 import {
@@ -76,12 +77,14 @@ export class ApiReads {
   readonly log: LogReads;
   readonly #results = new ResultCache();
   readonly #allowedNames: AllowedNames;
+  readonly #plans: PlanCache;
   readonly #parkedMemory: MemoryPool;
   #parkedReads: ParkedRead[] = [];
 
   constructor(parts: ReadParts) {
     this.#parts = parts;
     this.#allowedNames = new AllowedNames(parts.settings, parts.metadata);
+    this.#plans = new PlanCache(parts.budget);
     this.#parkedMemory = new MemoryPool(parts.memory.share("parkedReadBytes"));
     this.log = new LogReads(parts, this.#parkedMemory);
   }
@@ -292,6 +295,7 @@ export class ApiReads {
             timeMs: this.#parts.clock.timeMs(nowMs),
             caller,
             allowedNames: this.#allowedNames,
+            plans: this.#plans,
             sessions: leadership.active?.scope.sessions,
             counts() {
               metadata.log.counter.onCommit(metadata.committedEndOffset);
@@ -324,6 +328,7 @@ export class ApiReads {
     this.#settleParkedReads(nowMs);
     this.#parts.apacheLeader.settle(nowMs);
     this.log.settle(nowMs);
+    this.#plans.settle(nowMs);
   }
 
   #settleParkedReads(nowMs: number): void {

@@ -6,6 +6,7 @@ import type { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
 import type { TokenHmacs } from "../../state/credentials/token-hmacs.ts";
 import { SUPPORTED_FEATURES } from "../../state/features/features.ts";
 import type { MetadataView, PartitionState } from "../../state/model/metadata-view.ts";
+import { describeOperation } from "../../state/operations/operation-status.ts";
 import type { ClusterCounts } from "../../state/table/cluster-counts.ts";
 import type { MetadataRead, PastRead, ReadOf } from "../api/api.ts";
 import type { QuorumDescription, ReadResult } from "../api/read-result.ts";
@@ -19,6 +20,7 @@ import {
 import type { Caller } from "../authorization/caller.ts";
 import { readDelegationToken, readDelegationTokens } from "./delegation-tokens.ts";
 import { etagOf, topicEtag } from "./etag.ts";
+import type { PlanCache } from "./plan-cache.ts";
 import { readAccessToken, readAccessTokens } from "./read-access-tokens.ts";
 import {
   readAllBrokerConfigs,
@@ -36,6 +38,7 @@ import {
   readReplicasOfBroker,
   readScramCredentials,
 } from "./read-lists.ts";
+import { readPlan, visibleOperation } from "./read-operations.ts";
 import { withReplicationFactors } from "./replication-factors.ts";
 import { type TopicVisibility, visibleTopics } from "./visible-topics.ts";
 
@@ -55,6 +58,7 @@ interface ReadContext {
   /** Lists omit the items that the caller may not see. */
   readonly caller: Caller;
   readonly allowedNames: AllowedNames;
+  readonly plans: PlanCache;
   /** Undefined unless this controller is active. */
   readonly sessions: Pick<BrokerSessions, "sinceContactMs"> | undefined;
   quorum(): QuorumDescription;
@@ -124,6 +128,10 @@ export function* readMetadata(
       return readDelegationToken(view, read.tokenId, context);
     case "reassignments":
       return yield* readReassignments(view, read, yield* topicVisibility(context, DESCRIBE));
+    case "plan":
+      return yield* readPlan(view, read, context);
+    case "operation":
+      return readOperation(view, context);
     case "acls":
       return yield* readAcls(view, { ...read, disabled: !context.authorizerEnabled });
     case "quotas":
@@ -135,6 +143,11 @@ export function* readMetadata(
     case "quorum":
       return { what: "quorum", quorum: context.quorum() };
   }
+}
+
+function readOperation(view: MetadataView, { caller, timeMs }: ReadContext): ReadResult {
+  const status = describeOperation(view, timeMs);
+  return { what: "operation", operation: status && visibleOperation(status, caller) };
 }
 
 function readHeartbeats(view: MetadataView, { sessions, nowMs }: ReadContext): ReadResult {

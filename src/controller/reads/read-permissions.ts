@@ -47,6 +47,8 @@ const REQUIRED_ACTIONS: RequiredActions = {
   quotas: describeClusterConfigs,
   "replicas-of-broker": filtered,
   reassignments: describeCluster,
+  plan: describeCluster,
+  operation: describeCluster,
   "access-tokens": describeCluster,
   "access-token": ({ tokenId }, caller) =>
     tokenId === tokenIdOf(caller) ? null : describeCluster(),
@@ -68,8 +70,15 @@ const REQUIRED_ACTIONS: RequiredActions = {
 export function readDenial(read: MetadataRead, caller: Caller): ApiRefusal | null {
   const actionOf = REQUIRED_ACTIONS[read.what] as RequiredActions["cluster"];
   const denial = permissionDenial(actionOf(read as ReadOf<"cluster">, caller), caller);
-  if (denial !== null || read.what !== "reassignments" || read.topic === null) return denial;
-  return permissionDenial(onTopic(DESCRIBE, read.topic), caller);
+  const topic = namedTopic(read);
+  if (denial !== null || topic === null) return denial;
+  return permissionDenial(onTopic(DESCRIBE, topic), caller);
+}
+
+/** The topic whose existence a read of the cluster reveals. */
+function namedTopic(read: MetadataRead): string | null {
+  if (read.what === "reassignments") return read.topic;
+  return read.what === "plan" && read.goal.kind === "replication-factor" ? read.goal.topic : null;
 }
 
 export function metricsDenial(caller: Caller): ApiRefusal | null {

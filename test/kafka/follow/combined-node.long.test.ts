@@ -9,7 +9,7 @@ import { KafkaNode } from "../../../harness/kafka/kafka-node.ts";
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { freePorts } from "../../../host/network/ports.ts";
-import { READ_ONLY } from "../../../src/controller/api/follower.ts";
+import { readOnlyMessage } from "../../../src/controller/api/follower.ts";
 import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { propertiesText } from "../../../src/state/java/java-properties.ts";
 import { ROUTES } from "../../../workers/gateway/route-table.ts";
@@ -117,14 +117,14 @@ test("following, reading, a backup and refused changes leave the log and the vot
   const changes = ROUTES.filter(
     ({ method, worksOnFollower }) => method !== "GET" && !worksOnFollower,
   );
-  for (const { method, path } of changes) {
+  for (const { method, path, followerAdvice } of changes) {
     const url =
       follower.baseUrl + path.replace("{cluster_id}", CLUSTER_ID).replaceAll(/\{\w+\}/g, "1");
     const response = await fetch(url, { method });
     expect([path, response.status, await response.json()]).toEqual([
       path,
       405,
-      { error_code: 405, message: READ_ONLY },
+      { error_code: 405, message: readOnlyMessage(followerAdvice) },
     ]);
   }
 
@@ -157,6 +157,7 @@ test("each read of the cluster succeeds or names what is missing, and states the
   expect(failed).toMatchInlineSnapshot(`
     {
       "downloadControllerCopy": 404,
+      "getBrokerTask": 404,
       "getDiff": 400,
       "getPartitionOffsets": 501,
       "getQuorumDiagnostics": 501,

@@ -177,6 +177,42 @@ test("replicas, leaders, brokers and features are changed", async () => {
   await json(`demo revive 13 --data ${data}`);
 });
 
+test("a plan of quorate follow is saved, and the cluster itself executes it", async () => {
+  const { json, run, cwd, data, client, kafkaPort } = await startQuorum(...DEMO);
+  await json(`demo add 16 --data ${data}`);
+  await expect.poll(async () => (await client.brokers.get(16)).value.is_fenced).toBe(false);
+  const port = await freeTriple();
+  const follow = `follow --bootstrap-controller 127.0.0.1:${kafkaPort} --http-port ${port} --json`;
+  const following = await runUntil([MAIN, ...follow.split(" ")], "follower-started", { cwd });
+  const url = `http://127.0.0.1:${port}`;
+  await expect.poll(async () => (await fetch(`${url}/readyz`)).status).toBe(200);
+  const [plan] = await json(`broker decommission 13 --save plan --url ${url}`);
+  expect(plan).toMatchObject({ copies: 18, data: { length: 18 } });
+  expect(await run(`rebalance --execute --url ${url}`)).toMatchObject({
+    status: 65,
+    stderr: expect.stringMatching(/read-only copy.*kafka-reassign-partitions\.sh/),
+  });
+  await following.stop();
+
+  await json("rebalance --execute --rate 1KiB");
+  expect(await json("reassignment pause")).toMatchObject([{ state: "paused" }]);
+  expect(await json("reassignment rate 2KiB")).toMatchObject([{ rate_bytes_per_second: 2048 }]);
+  expect(await json("reassignment resume")).toMatchObject([{ state: "running" }]);
+  await json("reassignment cancel");
+  expect(await json("reassignment list --wait", [2])).toMatchObject([{ state: "cancelled" }]);
+
+  expect(await json("reassignment apply plan --execute --wait")).toMatchObject([
+    { state: "completed" },
+  ]);
+  expect(await client.brokers.listReplicas(13).all()).toEqual([]);
+  expect(await json("reassignment export")).toMatchObject([
+    { version: 1, partitions: { length: 21 } },
+  ]);
+  await json("broker decommission 13 --execute --wait");
+  await json("broker recommission 13");
+  expect((await client.operations.current()).value?.leaving_broker_ids).toEqual([]);
+});
+
 test("the commands that inspect, save and change a quorum print JSON", async () => {
   const { json, log, running, data, kafkaPort } = await startQuorum(...DEMO);
   expect(await json("status", [0, 2])).toMatchObject([

@@ -83,7 +83,7 @@ test("the client registers, lists and unregisters brokers and sends heartbeats",
     const beat = { broker_epoch, current_metadata_offset: registered.offset ?? 0 };
     expect((await brokers.heartbeat(broker_id, beat)).value.is_fenced).toBe(false);
   }
-  expect((await brokers.unregister(103)).value).toBe(null);
+  expect((await brokers.unregister(103)).value.broker_id).toBe(103);
   expect((await brokers.list().all()).map(({ broker_id }) => broker_id)).toEqual([101, 102]);
   expect((await brokers.get(101)).value).toMatchObject({ host: "127.0.0.1", is_fenced: false });
 });
@@ -135,6 +135,33 @@ test("the client starts and cancels reassignments and elects leaders", async () 
   expect(altered.value.data).toMatchObject([{ error: "NO_REASSIGNMENT_IN_PROGRESS" }]);
   const elected = await elections.elect({ election_type: "PREFERRED", partitions: [partition] });
   expect(elected.value.data).toMatchObject([{ error: "ELECTION_NOT_NEEDED" }]);
+});
+
+test("the client plans, starts and controls operations", async () => {
+  const { operations, brokers } = live.client;
+  const goal = { goal: "decommission", broker_ids: [101] } as const;
+  expect((await operations.current()).value).toBeNull();
+  expect((await operations.plan(goal).all())[0]).toMatchObject({
+    from_replicas: [101],
+    to_replicas: [102],
+  });
+  for (const start of [
+    () => operations.start(goal),
+    () => brokers.decommission(101),
+    () => brokers.decommissionMany([101]),
+  ]) {
+    await start();
+    expect((await operations.pause()).value).toMatchObject({ ...goal, state: "paused" });
+    expect((await operations.setRate(1024)).value.rate_bytes_per_second).toBe(1024);
+    expect((await operations.resume()).value.state).toBe("running");
+    expect((await brokers.getTask(101)).value.task_status).toBe("IN_PROGRESS");
+    await operations.cancel();
+    gateway.cluster.run(500);
+    expect(await brokers.listTasks().all()).toMatchObject([
+      { broker_id: 101, task_status: "FAILED" },
+    ]);
+  }
+  await brokers.recommission([101]);
 });
 
 test("the client reads, sets, resets and alters topic configs", async () => {

@@ -45,6 +45,8 @@ type Reads = { readonly [W in MetadataRead["what"]]: Extract<MetadataRead, { wha
 const READS: Reads = {
   cluster: { what: "cluster" },
   features: { what: "features" },
+  operation: { what: "operation" },
+  plan: { what: "plan", goal: { kind: "rebalance" }, page: { after: null, limit: 5000 } },
   brokers: { what: "brokers" },
   broker: { what: "broker", brokerId: 1 },
   controllers: { what: "controllers" },

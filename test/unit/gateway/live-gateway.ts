@@ -23,7 +23,7 @@ export interface Answer {
   readonly body: any;
 }
 
-export interface LiveOptions extends Pick<ClusterOptions, "ownFormat"> {
+export interface LiveOptions extends Pick<ClusterOptions, "ownFormat" | "workBudget"> {
   readonly controllers?: readonly number[];
   readonly metadataVersion?: number;
   /** The properties of every controller, by Kafka's names. */

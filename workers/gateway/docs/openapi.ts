@@ -11,6 +11,7 @@ import { CONFIG_SCHEMAS } from "../schemas/config-schemas.ts";
 import { DELEGATION_TOKEN_SCHEMAS } from "../schemas/delegation-token-schemas.ts";
 import { DIAGNOSTICS_SCHEMAS } from "../schemas/diagnostics-schemas.ts";
 import { LOG_SCHEMAS } from "../schemas/log-schemas.ts";
+import { OPERATION_SCHEMAS } from "../schemas/operation-schemas.ts";
 import { REGISTRY_SCHEMAS } from "../schemas/registry-schemas.ts";
 import { SECURITY_SCHEMAS } from "../schemas/security-schemas.ts";
 import { SNAPSHOT_SCHEMAS } from "../schemas/snapshot-schemas.ts";
@@ -23,6 +24,7 @@ const DEFINITIONS: Record<string, v.GenericSchema> = {
   ...ERROR_SCHEMAS,
   ...CLUSTER_SCHEMAS,
   ...TOPIC_SCHEMAS,
+  ...OPERATION_SCHEMAS,
   ...CONFIG_SCHEMAS,
   ...SECURITY_SCHEMAS,
   ...DELEGATION_TOKEN_SCHEMAS,

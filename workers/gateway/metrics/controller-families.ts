@@ -9,6 +9,7 @@ import type {
   RaftFacts,
 } from "../../../src/controller/api/controller-facts.ts";
 import { type ControllerFamily, counter, gauge, type Read } from "./controller-family.ts";
+import { OPERATION_FAMILIES } from "./operation-families.ts";
 import { STORAGE_FAMILIES } from "./storage-families.ts";
 import type { Labels, Sample } from "./text-format.ts";
 
@@ -345,5 +346,6 @@ export const CONTROLLER_FAMILIES: readonly ControllerFamily[] = [
   ...KAFKA_RAFT,
   ...METADATA_LOADER,
   ...OURS,
+  ...OPERATION_FAMILIES,
   ...STORAGE_FAMILIES,
 ];

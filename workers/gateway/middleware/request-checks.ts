@@ -1,6 +1,6 @@
 /** Refuses requests by their URL, their origin or their route, without a call to a controller. */
 
-import { READ_ONLY } from "../../../src/controller/api/follower.ts";
+import { readOnlyMessage } from "../../../src/controller/api/follower.ts";
 import { SIZE } from "../../../src/limits/limits.ts";
 import { requireLocalClient } from "../auth/access.ts";
 import { HttpError } from "../http/kafka-error.ts";
@@ -22,12 +22,14 @@ export const checkLocalClient: Middleware = (context, next) => {
 };
 
 /** Under `quorate follow`, throws 405 for a change, and 501 for a read that needs the voters themselves. */
-export const refuseOnFollower: Middleware = (context, next) => {
-  if (context.get("quorumClient").access.isFollower !== true) return next();
-  const { method } = context.req;
-  if (method !== "GET" && method !== "HEAD")
-    throw new HttpError(405, 405, READ_ONLY, { Allow: "GET, HEAD" });
-  const message =
-    "This operation needs Quorate's own voters. `quorate follow` has only a copy of the log.";
-  throw new HttpError(501, 501, message);
-};
+export function refuseOnFollower(advice: string | undefined): Middleware {
+  return (context, next) => {
+    if (context.get("quorumClient").access.isFollower !== true) return next();
+    const { method } = context.req;
+    if (method !== "GET" && method !== "HEAD")
+      throw new HttpError(405, 405, readOnlyMessage(advice), { Allow: "GET, HEAD" });
+    const message =
+      "This operation needs Quorate's own voters. `quorate follow` has only a copy of the log.";
+    throw new HttpError(501, 501, message);
+  };
+}

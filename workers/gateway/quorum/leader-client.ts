@@ -230,7 +230,7 @@ function endMsOf({ isUncertain, deadlineMs, repeatEndMs }: Search): number {
 
 /** Whether a call without a final reply may have changed something. */
 function mayHaveWritten({ kind }: ApiRequest, reply: ApiReply | null): boolean {
-  const changes = kind === "write" || kind === "change-token";
+  const changes = kind === "write" || kind === "change-operation" || kind === "change-token";
   return changes && reply?.kind !== "not-controller" && reply?.kind !== "not-formatted";
 }
 

@@ -10,6 +10,7 @@ import type {
   Precondition,
   WriteApi,
 } from "../../../src/controller/api/api.ts";
+import type { RequestedChange, VisibleOperation } from "../../../src/controller/api/operations.ts";
 import type { ReadResult } from "../../../src/controller/api/read-result.ts";
 import type { RequestIdentity } from "../../../src/controller/api/request-identity.ts";
 import type { SnapshotAction, StorageFacts } from "../../../src/controller/api/snapshots.ts";
@@ -107,6 +108,13 @@ export class QuorumClient {
     return (await this.#call(request, "result")).result as ResultOf<R["what"]>;
   }
 
+  /** Like `read`, but always from the active controller, which keeps what earlier reads of this request have computed. */
+  async readAtLeader<R extends MetadataRead>(read: R): Promise<ResultOf<R["what"]>> {
+    const { consistency } = this.request;
+    const request = { kind: "read", sender: this.#requireIdentity(), read, consistency } as const;
+    return (await this.#call(request, "result")).result as ResultOf<R["what"]>;
+  }
+
   /** A linearizable read without authorization. Its result may only be used for information that is public. */
   async readAsGateway<R extends MetadataRead>(read: R): Promise<ResultOf<R["what"]>> {
     return (await this.#readAs(null, read, { kind: "committed" })).result;
@@ -172,6 +180,12 @@ export class QuorumClient {
       if (isGone) return;
     }
     this.#requireReply(replyOf(outcome), "token-changed");
+  }
+
+  /** Returns the operation after the change. A retry changes nothing, so no idempotency key is needed. */
+  async changeOperation(change: RequestedChange): Promise<VisibleOperation> {
+    const request = { kind: "change-operation", sender: this.#requireIdentity(), change } as const;
+    return (await this.#call(request, "operation-changed")).operation;
   }
 
   /** Returns the authenticated principal; throws 401 or 403. */

@@ -176,7 +176,7 @@ const listReplicas = route({
   },
 });
 
-const uuid = v.pipe(v.string("must be a string"), v.check(isUuid, "must be a Kafka UUID"));
+export const uuid = v.pipe(v.string("must be a string"), v.check(isUuid, "must be a Kafka UUID"));
 const name = v.pipe(text(249), v.minLength(1, "must not be empty"));
 const level = integer(0, 32767);
 

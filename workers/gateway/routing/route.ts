@@ -83,6 +83,8 @@ interface RouteDeclaration {
   readonly worksWithoutLeader?: boolean;
   /** Whether `quorate follow` serves the operation. By default it serves those with GET. */
   readonly worksOnFollower?: boolean;
+  /** What `quorate follow` advises when it refuses this change, in place of its general advice. */
+  readonly followerAdvice?: string;
   /** True for the operations that are authorized by the bootstrap token. */
   readonly createsCluster?: boolean;
   /** The reason why a change does not support Idempotency-Key; absent when it does. */
@@ -194,6 +196,8 @@ export const TAGS = {
   Configs: "Configs of topics, brokers, groups and client metrics.",
   Brokers: "Broker registrations and heartbeats.",
   Partitions: "Partition reassignments and leader elections.",
+  Operations:
+    "Plans and operations that move many replicas: decommission, rebalance, replication factor.",
   Security: "Access tokens, delegation tokens, access control lists and SCRAM users.",
   Quotas: "Client quotas.",
   Features: "Finalized feature levels.",

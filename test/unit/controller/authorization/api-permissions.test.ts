@@ -82,6 +82,12 @@ const READS: RequiredAcls = {
     clusterAcl(DESCRIBE),
     OF_CLUSTER,
   ],
+  plan: [
+    { what: "plan", goal: { kind: "rebalance" }, page: ALL },
+    clusterAcl(DESCRIBE),
+    OF_CLUSTER,
+  ],
+  operation: [{ what: "operation" }, clusterAcl(DESCRIBE), OF_CLUSTER],
   quotas: [{ what: "quotas", page: ALL }, clusterAcl(DESCRIBE_CONFIGS), OF_CLUSTER],
   "all-broker-configs": [
     { what: "all-broker-configs", page: ALL },

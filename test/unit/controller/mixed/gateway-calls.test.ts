@@ -107,6 +107,31 @@ test("a mixed quorum creates and rotates no access token, and revokes also one t
   expect(cluster.parts(leader).metadata.committedEndOffset).toBe(endOffset + 1);
 });
 
+test.each([
+  ["Quorate", 0, 1, "POLICY_VIOLATION"],
+  ["Apache", 1, 0, "BROKER_NOT_AVAILABLE"],
+] as const)(
+  "while %s leads a mixed quorum, plans work and operations are refused with advice",
+  (_, own, apache, error) => {
+    const cluster = new StandIns();
+    const id = cluster.byRole[own];
+    cluster.createTopic("orders");
+    cluster.replace([cluster.byRole[apache]]);
+    const goal = { kind: "rebalance" } as const;
+    const read = { what: "plan", goal, page: { after: null, limit: 10 } } as const;
+    expect(cluster.api(id, { kind: "read", sender: ANONYMOUS, read })).toMatchObject({
+      result: { progress: "done", summary: { brokers: [{ brokerId: 101 }] } },
+    });
+    const change = { what: "start", operationId: "MkU3OEVBNTcwNTJENDM2Qg", goal } as const;
+    expect(cluster.api(id, { kind: "change-operation", sender: ANONYMOUS, change })).toEqual({
+      kind: "refused",
+      error,
+      message: expect.stringContaining("kafka-reassign-partitions.sh"),
+    });
+    expect(cluster.parts(id).metadata.view().operation()).toBeNull();
+  },
+);
+
 test("a verification compares the Quorate voters, and names the Apache voter", () => {
   const cluster = new StandIns();
   const [leader, apache, quorate] = cluster.byRole;

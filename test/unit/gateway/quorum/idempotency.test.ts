@@ -273,15 +273,23 @@ test("routes for changes support Idempotency-Key or give a reason", () => {
     ({ method, takesIdempotencyKey: takesKey }) => method !== "GET" && !takesKey,
   );
   expect(refusing.map(({ operationId }) => operationId).toSorted()).toEqual([
+    "cancelOperation",
     "createAccessToken",
     "createCluster",
     "createSnapshot",
+    "decommissionBroker",
+    "decommissionBrokers",
     "finishRestore",
+    "pauseOperation",
     "produceRecord",
     "produceRecords",
+    "recommissionBrokers",
+    "resumeOperation",
     "revokeAccessToken",
     "rotateAccessToken",
+    "startOperation",
     "startVerification",
+    "throttleOperation",
     "transferLeadership",
     "uploadRestorePart",
   ]);

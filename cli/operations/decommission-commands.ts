@@ -1,0 +1,45 @@
+// `quorate broker decommission` and `quorate broker recommission`.
+
+import type { Command } from "commander";
+import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import { brokerList, capitalized } from "../../src/client/sentences/words.ts";
+import { integerOf } from "../command/arguments.ts";
+import { addClientCommand, run } from "../command/client-command.ts";
+import { CommandError, ExitStatus } from "../command/exit-status.ts";
+import { changeOutput, type Output } from "../command/output.ts";
+import { type PlanOptions, withPlanOptions } from "./operation-options.ts";
+import { runPlan } from "./run-plan.ts";
+
+export function addDecommissionCommands(broker: Command): void {
+  const add = (name: string, description: string) =>
+    addClientCommand(broker, name, description).argument(
+      "<id...>",
+      "node ids of the brokers",
+      addIds,
+    );
+  withPlanOptions(add("decommission", "move all replicas off brokers, running or dead")).action(
+    run((client, ids: number[], options: PlanOptions) =>
+      runPlan(client, { goal: "decommission", broker_ids: ids }, options),
+    ),
+  );
+  add("recommission", "let decommissioned brokers get replicas again").action(run(recommission));
+}
+
+async function recommission(client: QuorateClient, ids: readonly number[]): Promise<Output> {
+  const { value: operation } = await client.operations.current();
+  const other = ids.find((id) => !operation?.leaving_broker_ids.includes(id));
+  if (other !== undefined)
+    throw new CommandError(
+      `Broker ${other} is not decommissioned. Nothing was changed.`,
+      ExitStatus.REFUSED,
+    );
+  await client.brokers.recommission(ids);
+  return changeOutput(
+    `${capitalized(brokerList(ids))} can get replicas again. \`quorate rebalance\` moves some there.`,
+    { broker_ids: ids },
+  );
+}
+
+function addIds(text: string, before: readonly number[] = []): number[] {
+  return [...new Set([...before, ...text.split(",").map(integerOf)])];
+}

@@ -1,0 +1,80 @@
+// Plans and operations as text.
+
+import { tableLines } from "../../host/output/table.ts";
+import type { KafkaOperation, KafkaReassignmentPlan } from "../../src/client/quorate-client.ts";
+import {
+  hasEnded,
+  operationProgress,
+  operationTitle,
+  rateText,
+} from "../../src/client/sentences/operations.ts";
+import { brokerList, grouped } from "../../src/client/sentences/words.ts";
+
+const MAX_BLOCKERS = 20;
+
+export function planLines(plan: KafkaReassignmentPlan): string[] {
+  const rows = plan.brokers.map((broker) => [
+    broker.broker_id,
+    broker.rack ?? "-",
+    changeText(broker.replicas_before, broker.replicas_after),
+    changeText(broker.preferred_leaders_before, broker.preferred_leaders_after),
+  ]);
+  return [
+    ...tableLines(["BROKER", "RACK", "REPLICAS", "PREFERRED LEADERS"], rows),
+    "",
+    `Partitions to change  ${grouped(plan.move_count)}`,
+    `Replicas to copy      ${grouped(plan.copies)} (lower bound: ${grouped(plan.copies_lower_bound)})`,
+    `Rack violations       ${changeText(plan.rack_violations_before, plan.rack_violations_after)}`,
+    `Blocked partitions    ${grouped(plan.blocked_count)}`,
+    ...blockerLines(plan),
+    "",
+    ...plan.warnings,
+  ];
+}
+
+export function operationLines(operation: KafkaOperation): string[] {
+  const { state, leaving_broker_ids: leavingIds } = operation;
+  return [
+    `Operation  ${operationTitle(operation)}`,
+    `State      ${state}${operation.is_stalled ? ", stalled" : ""}`,
+    `Started    ${new Date(operation.started_timestamp_ms).toISOString()} by ${operation.principal}`,
+    `Progress   ${operationProgress(operation)}`,
+    ...(hasEnded(operation) ? [] : [`Rate       ${rateText(operation.rate_bytes_per_second)}`]),
+    ...(leavingIds.length === 0 ? [] : [`Leaving    ${brokerList(leavingIds)}`]),
+    ...obstacleLines(operation),
+  ];
+}
+
+/** What keeps an operation from finishing. */
+export function obstacleLines(operation: KafkaOperation): string[] {
+  const stalled = operation.moves.filter(({ stall_reason }) => stall_reason !== null);
+  const lines = [
+    ...stalled.map((move) => `Stalled${placeOf(move)}: ${move.stall_reason}`),
+    ...blockerLines(operation),
+  ];
+  if (operation.state !== "paused") return lines;
+  const reason = operation.pause_reason ?? "The operation is paused.";
+  return [`${reason} Continue with \`quorate reassignment resume\`.`, ...lines];
+}
+
+function blockerLines({
+  blockers,
+  blocked_count,
+}: Pick<KafkaOperation, "blockers" | "blocked_count">): string[] {
+  const lines = blockers
+    .slice(0, MAX_BLOCKERS)
+    .map((blocker) => `Blocked${placeOf(blocker)}: ${blocker.reason}`);
+  const omitted = blocked_count - lines.length;
+  return omitted > 0 ? [...lines, `Blocked: ${grouped(omitted)} more.`] : lines;
+}
+
+function placeOf({
+  topic_name,
+  partition_id,
+}: Omit<KafkaOperation["blockers"][number], "reason">): string {
+  return topic_name === null ? "" : ` ${topic_name}/${partition_id}`;
+}
+
+function changeText(before: number, after: number): string {
+  return before === after ? grouped(before) : `${grouped(before)} -> ${grouped(after)}`;
+}

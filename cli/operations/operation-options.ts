@@ -1,0 +1,66 @@
+// The options of the commands that start an operation.
+
+import { type Command, InvalidArgumentError } from "commander";
+import { integerOf } from "../command/arguments.ts";
+import { usageError } from "../command/exit-status.ts";
+
+export interface ExecuteOptions {
+  readonly execute?: boolean;
+  readonly wait?: boolean;
+  readonly rate?: number;
+  readonly movesPerBroker?: number;
+}
+
+export interface PlanOptions extends ExecuteOptions {
+  readonly save?: string;
+}
+
+const UNIT_BYTES = new Map([
+  ["b", 1],
+  ["kb", 1e3],
+  ["mb", 1e6],
+  ["gb", 1e9],
+  ["kib", 2 ** 10],
+  ["mib", 2 ** 20],
+  ["gib", 2 ** 30],
+]);
+
+export const RATE_HELP = "what each broker may copy per second, such as 100MiB, or unlimited";
+
+/** Bytes per second; 0 for "unlimited". The unit is required, because a move never ends at a rate of 50 bytes. */
+export function rateOf(text: string): number {
+  if (text === "unlimited") return 0;
+  const [, amount, unit = ""] =
+    /^(\d+(?:\.\d+)?) ?([a-z]+)(?:\/s)?$/.exec(text.toLowerCase()) ?? [];
+  const rate = Math.round(Number(amount) * (UNIT_BYTES.get(unit) ?? 0));
+  if (Number.isSafeInteger(rate) && rate > 0) return rate;
+  throw new InvalidArgumentError(
+    "Expected a positive size with a unit, such as 500KiB, 100MiB or 1GB, or unlimited.",
+  );
+}
+
+export function withExecuteOptions(command: Command): Command {
+  return command
+    .option("--execute", "start the moves; without it the command only prints the plan")
+    .option("--wait", "show the progress until the operation has ended")
+    .option("--rate <size>", `${RATE_HELP} (default: 50MiB)`, rateOf)
+    .option(
+      "--moves-per-broker <count>",
+      "concurrent moves from and to each broker (default: 5)",
+      integerOf,
+    )
+    .hook("preAction", () => {
+      const { wait, execute } = command.opts<ExecuteOptions>();
+      if (wait && !execute)
+        throw usageError(
+          "--wait needs --execute. To wait for a running operation, use `quorate reassignment list --wait`.",
+        );
+    });
+}
+
+export function withPlanOptions(command: Command): Command {
+  return withExecuteOptions(command).option(
+    "--save <file>",
+    "write the moves to a file for kafka-reassign-partitions.sh",
+  );
+}

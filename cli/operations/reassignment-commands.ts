@@ -1,0 +1,238 @@
+// `quorate rebalance` and `quorate reassignment`: move replicas, and control the operation that moves them.
+
+import type { Command } from "commander";
+import type {
+  KafkaPartition,
+  KafkaReassignment,
+  QuorateClient,
+} from "../../src/client/quorate-client.ts";
+import { operationTitle, rateText } from "../../src/client/sentences/operations.ts";
+import { counted, duration } from "../../src/client/sentences/words.ts";
+import { integerOf } from "../command/arguments.ts";
+import { addClientCommand, run } from "../command/client-command.ts";
+import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
+import { usageError } from "../command/exit-status.ts";
+import { changeOutput, listOutput, note, type Output, report } from "../command/output.ts";
+import { assignmentFile, readAssignmentFile } from "./assignment-file.ts";
+import { operationLines } from "./operation-lines.ts";
+import {
+  type ExecuteOptions,
+  type PlanOptions,
+  RATE_HELP,
+  rateOf,
+  withExecuteOptions,
+  withPlanOptions,
+} from "./operation-options.ts";
+import { NOT_STARTED, runPlan, startOperation } from "./run-plan.ts";
+import { waitForOperation } from "./wait-for-operation.ts";
+
+export function addReassignmentCommands(program: Command): void {
+  withPlanOptions(
+    addClientCommand(program, "rebalance", "even out replicas and leaders over brokers and racks"),
+  ).action(run((client, options: PlanOptions) => runPlan(client, { goal: "rebalance" }, options)));
+  const parent = program
+    .command("reassignment")
+    .description("watch and control the moves of replicas");
+  const add = (name: string, description: string) => addClientCommand(parent, name, description);
+  add("list", "show the latest operation, and the reassignments in progress")
+    .option("--wait", "show the progress until the operation has ended")
+    .action(run(listReassignments));
+  add("pause", "let the operation start no further move").action(run(pauseOperation));
+  add("resume", "continue a paused operation").action(run(resumeOperation));
+  add("rate", "change the throttle of the operation")
+    .argument("<size>", RATE_HELP, rateOf)
+    .action(run(setRate));
+  add("cancel", "cancel the operation, or the reassignment of one partition")
+    .argument("[topic]", "name of the topic (default: the operation)")
+    .argument("[partition]", "index of the partition", integerOf)
+    .action(run(cancel));
+  add("export", "print the current replicas in the format of kafka-reassign-partitions.sh")
+    .argument("[topic...]", "names of topics (default: all that you may describe)")
+    .action(run(exportAssignments));
+  withExecuteOptions(add("apply", "move partitions to the replicas in a file"))
+    .argument("<file>", "JSON in the format of kafka-reassign-partitions.sh")
+    .action(run(applyFile));
+  add("start <topic>", "give one partition other replicas, without a throttle")
+    .argument("<partition>", "index of the partition", integerOf)
+    .requiredOption(
+      "--replicas <id,...>",
+      "all brokers of the partition; the first is the preferred leader",
+      (text) => text.split(",").map(integerOf),
+    )
+    .addOption(yesOption())
+    .action(run(startReassignment));
+}
+
+/** In the JSON form, `kind` tells the operation from the reassignments. */
+async function listReassignments(client: QuorateClient, { wait }: ExecuteOptions): Promise<Output> {
+  const { value: operation } = await client.operations.current();
+  if (wait && operation !== null) return waitForOperation(client, operation);
+  const agesMs = new Map(operation?.moves.map((move) => [nameOf(move), move.age_ms]));
+  const ageOf = (one: KafkaReassignment) => {
+    const ageMs = agesMs.get(nameOf(one));
+    return ageMs === undefined ? "-" : duration(ageMs);
+  };
+  const reassignments = await client.reassignments.list().all();
+  const table = listOutput(
+    reassignments,
+    {
+      TOPIC: (one) => one.topic_name,
+      PARTITION: (one) => one.partition_id,
+      ADDING: (one) => one.adding_replicas.join() || "-",
+      REMOVING: (one) => one.removing_replicas.join() || "-",
+      AGE: ageOf,
+    },
+    "No reassignment is in progress.",
+  );
+  if (operation === null) return table;
+  return {
+    value: [operation, ...reassignments],
+    lines: [...operationLines(operation), "", ...table.lines],
+  };
+}
+
+async function pauseOperation(client: QuorateClient): Promise<Output> {
+  const { value } = await client.operations.pause();
+  return changeOutput(
+    `Paused the ${operationTitle(value)}. The moves in progress continue, and no further one starts.`,
+    value,
+  );
+}
+
+async function resumeOperation(client: QuorateClient): Promise<Output> {
+  const { value } = await client.operations.resume();
+  return changeOutput(`Resumed the ${operationTitle(value)}.`, value);
+}
+
+async function setRate(client: QuorateClient, bytesPerSecond: number): Promise<Output> {
+  const { value } = await client.operations.setRate(bytesPerSecond);
+  return changeOutput(
+    `The rate of the ${operationTitle(value)} is now ${rateText(bytesPerSecond)}.`,
+    value,
+  );
+}
+
+async function cancel(
+  client: QuorateClient,
+  topic: string | undefined,
+  partition: number | undefined,
+): Promise<Output> {
+  if (topic === undefined) {
+    const { value } = await client.operations.cancel();
+    return changeOutput(
+      `Cancelled the ${operationTitle(value)}. Finished moves stay, and those in progress are reverted where that is safe.`,
+      value,
+    );
+  }
+  if (partition === undefined)
+    throw usageError("Name a topic and a partition, or neither to cancel the operation.");
+  await client.reassignments.cancel(topic, partition);
+  const fields = { topic_name: topic, partition_id: partition };
+  return changeOutput(`Cancelled the reassignment of ${topic}/${partition}.`, fields);
+}
+
+async function exportAssignments(
+  client: QuorateClient,
+  topics: readonly string[],
+): Promise<Output> {
+  const names =
+    topics.length > 0
+      ? topics
+      : (await client.topics.list().all()).map((topic) => topic.topic_name);
+  const partitions = await readPartitions(client, names);
+  return assignmentFile(partitions.map((one) => ({ ...one, replicas: settledReplicas(one) })));
+}
+
+async function applyFile(
+  client: QuorateClient,
+  path: string,
+  options: ExecuteOptions,
+): Promise<Output> {
+  const assignments = readAssignmentFile(path);
+  const goal = { goal: "assignments", assignments } as const;
+  await client.operations.start({ ...goal, validate_only: true });
+  const targets = new Map(assignments.map((one) => [nameOf(one), one.replicas]));
+  const partitions = await readPartitions(
+    client,
+    assignments.map(({ topic_name }) => topic_name),
+  );
+  const moves = partitions.flatMap((partition) => {
+    const { topic_name, partition_id } = partition;
+    const from = settledReplicas(partition);
+    const to = targets.get(nameOf(partition)) ?? from;
+    if (to.join() === from.join()) return [];
+    warnWithoutLeader(partition);
+    return [{ topic_name, partition_id, from_replicas: from, to_replicas: to }];
+  });
+  const table = listOutput(
+    moves,
+    {
+      TOPIC: (move) => move.topic_name,
+      PARTITION: (move) => move.partition_id,
+      REPLICAS: (move) => `${move.from_replicas.join()} -> ${move.to_replicas.join()}`,
+    },
+    "No partition needs to change.",
+  );
+  const lowered = moves.filter((move) => move.to_replicas.length < move.from_replicas.length);
+  if (lowered.length > 0)
+    note(
+      `Warning: the file lowers the replication factor of ${counted(lowered.length, "partition")}.`,
+    );
+  if (!options.execute)
+    return moves.length === 0 ? table : { ...table, lines: [...table.lines, NOT_STARTED] };
+  for (const line of table.lines) report(line);
+  return startOperation(client, goal, options);
+}
+
+export async function startReassignment(
+  client: QuorateClient,
+  topic: string,
+  partition: number,
+  { replicas, yes }: ConfirmOptions & { readonly replicas: readonly number[] },
+): Promise<Output> {
+  const { value } = await client.partitions.get(topic, partition);
+  const before = settledReplicas(value);
+  if (replicas.length < before.length) {
+    await confirm(
+      { yes },
+      `This lowers the replication factor of ${topic}/${partition} from ${before.length} to ${replicas.length}. Its replicas are ${before.join()}.`,
+    );
+  }
+  await client.reassignments.start({ topic, partition, replicas });
+  warnWithoutLeader(value);
+  return changeOutput(
+    `Reassigning ${topic}/${partition} to ${replicas.join()}. \`quorate reassignment list\` shows it until the new replicas are in the ISR.`,
+    { topic_name: topic, partition_id: partition, replicas },
+  );
+}
+
+function warnWithoutLeader({
+  topic_name: topic,
+  partition_id: index,
+  leader_id,
+}: KafkaPartition): void {
+  if (leader_id >= 0) return;
+  note(
+    `Warning: ${topic}/${index} has no leader, so new replicas cannot copy it until it has one. See \`quorate why ${topic} ${index}\`.`,
+  );
+}
+
+async function readPartitions(
+  client: QuorateClient,
+  topics: readonly string[],
+): Promise<KafkaPartition[]> {
+  const partitions: KafkaPartition[] = [];
+  for (const topic of new Set(topics)) {
+    for await (const partition of client.partitions.list(topic)) partitions.push(partition);
+  }
+  return partitions;
+}
+
+/** Without the replicas that a reassignment is adding. */
+function settledReplicas({ replica_ids, adding_replicas }: KafkaPartition): number[] {
+  return replica_ids.filter((id) => !adding_replicas.includes(id));
+}
+
+function nameOf(partition: { topic_name: string | null; partition_id: number | null }): string {
+  return `${partition.topic_name}/${partition.partition_id}`;
+}

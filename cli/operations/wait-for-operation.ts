@@ -1,0 +1,69 @@
+// `--wait`: shows the progress of an operation until it has ended.
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { explain } from "../../host/output/explain.ts";
+import { hasProgress, showProgress } from "../../host/output/progress.ts";
+import type { KafkaOperation, QuorateClient } from "../../src/client/quorate-client.ts";
+import {
+  hasEnded,
+  operationProgress,
+  operationTitle,
+} from "../../src/client/sentences/operations.ts";
+import { ExitStatus, exitStatusOf } from "../command/exit-status.ts";
+import { note, type Output, report } from "../command/output.ts";
+import { obstacleLines } from "./operation-lines.ts";
+
+const POLL_MS = 500;
+const MAX_OUTAGE_MS = 300_000;
+const CANCELLED_STATUS = 2;
+
+/** Also waits while the operation is paused or blocked. Sets the exit status if it is cancelled. */
+export async function waitForOperation(
+  client: QuorateClient,
+  started: KafkaOperation,
+): Promise<Output> {
+  let operation = started;
+  let printed: readonly string[] = [];
+  while (!hasEnded(operation)) {
+    const progress = operation.remaining_moves === null ? "Planning" : operationProgress(operation);
+    const lines = [...(hasProgress() ? [] : [progress]), ...obstacleLines(operation)];
+    for (const line of lines) if (!printed.includes(line)) report(line);
+    printed = lines;
+    showProgress(progress);
+    const current = await poll(client);
+    if (current?.operation_id !== started.operation_id)
+      throw new Error(
+        `Another operation has followed the ${operationTitle(started)}, so its result is unknown. Print its plan again to see what remains.`,
+      );
+    operation = current;
+  }
+  if (operation.state === "cancelled") process.exitCode = CANCELLED_STATUS;
+  return { value: operation, lines: resultLines(operation) };
+}
+
+/** An operation takes hours, so the command outlasts elections and restarts of the gateway. */
+async function poll(client: QuorateClient): Promise<KafkaOperation | null> {
+  const endMs = performance.now() + MAX_OUTAGE_MS;
+  for (let attempt = 0; ; attempt++) {
+    await sleep(POLL_MS);
+    try {
+      return (await client.operations.current()).value;
+    } catch (error) {
+      if (exitStatusOf(error) !== ExitStatus.UNAVAILABLE || performance.now() > endMs) throw error;
+      if (attempt === 0) note(`Cannot read the progress, retrying. ${explain(error)}`);
+    }
+  }
+}
+
+function resultLines(operation: KafkaOperation): string[] {
+  const { state, broker_ids, leaving_broker_ids } = operation;
+  const emptyIds =
+    state === "completed" ? broker_ids.filter((id) => leaving_broker_ids.includes(id)) : [];
+  return [
+    `The ${operationTitle(operation)} is ${state}: ${operationProgress(operation)}.`,
+    ...emptyIds.map(
+      (id) =>
+        `Broker ${id} is empty and safe to stop. Once it has stopped, run \`quorate broker unregister ${id}\`.`,
+    ),
+  ];
+}

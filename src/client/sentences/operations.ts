@@ -1,0 +1,36 @@
+/** The operation that moves replicas, in the words of the command line and the console. */
+
+import type { KafkaOperation } from "../generated/types.ts";
+import { brokerList, counted, grouped, SIZE_UNITS } from "./words.ts";
+
+/** "decommission of broker 13". */
+export function operationTitle(operation: KafkaOperation): string {
+  switch (operation.goal) {
+    case "decommission":
+      return `decommission of ${brokerList(operation.broker_ids)}`;
+    case "rebalance":
+      return "rebalance";
+    case "replication-factor":
+      return `change of ${operation.topic_name ?? "a topic"} to replication factor ${operation.replication_factor}`;
+    case "assignments":
+      return "reassignment of listed partitions";
+  }
+}
+
+/** "3 of 18 moves finished". */
+export function operationProgress(operation: KafkaOperation): string {
+  const { finished_moves: finished, remaining_moves: remaining } = operation;
+  if (remaining === null || hasEnded(operation)) return `${counted(finished, "move")} finished`;
+  return `${grouped(finished)} of ${counted(finished + remaining, "move")} finished`;
+}
+
+export function hasEnded({ state }: KafkaOperation): boolean {
+  return state === "completed" || state === "cancelled";
+}
+
+/** "50 MiB/s per broker"; "unlimited" for 0. */
+export function rateText(bytesPerSecond: number): string {
+  if (bytesPerSecond === 0) return "unlimited";
+  const [size, unit] = SIZE_UNITS.find(([bytes]) => bytesPerSecond >= bytes) ?? [1, "B"];
+  return `${Math.round((10 * bytesPerSecond) / size) / 10} ${unit}/s per broker`;
+}

@@ -1,0 +1,114 @@
+/** Reads plans and operations. They name only the topics that the caller may describe. */
+
+import { ErrorCode, errorName } from "../../base/error-code.ts";
+import { Refusal } from "../../base/refusal.ts";
+import { mapSteps, type Steps } from "../../base/steps.ts";
+import { Operation } from "../../protocol/acl-vocabulary.ts";
+import type { MetadataView } from "../../state/model/metadata-view.ts";
+import type { OperationStatus } from "../../state/operations/operation-status.ts";
+import type { Goal, Plan } from "../../state/planning/plan.ts";
+import type { ReadOf } from "../api/api.ts";
+import type {
+  PlanGoal,
+  PlannedMove,
+  VisibleOperation,
+  VisiblePartition,
+} from "../api/operations.ts";
+import type { ReadResult } from "../api/read-result.ts";
+import { onTopic } from "../authorization/authorization.ts";
+import type { Caller } from "../authorization/caller.ts";
+import { PositionReader } from "./page-position.ts";
+import { takeVisiblePage } from "./paging.ts";
+import type { PlanCache } from "./plan-cache.ts";
+
+interface PlanContext {
+  readonly caller: Caller;
+  readonly plans: PlanCache;
+  readonly nowMs: number;
+}
+
+/** Refuses an unknown topic. */
+export function withTopicId(view: MetadataView, goal: PlanGoal): Goal | Refusal {
+  if (goal.kind !== "replication-factor") return goal;
+  const { kind, topic, replicationFactor } = goal;
+  const topicId = view.topicByName(topic)?.topicId;
+  if (topicId !== undefined) return { kind, topicId, replicationFactor };
+  return new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${topic} does not exist.`);
+}
+
+/** Throws an InvalidPositionError for an invalid position of the page. */
+export function* readPlan(
+  view: MetadataView,
+  read: ReadOf<"plan">,
+  { caller, plans, nowMs }: PlanContext,
+): Steps<ReadResult> {
+  const { what, page } = read;
+  const goal = withTopicId(view, read.goal);
+  const plan = goal instanceof Refusal ? goal : yield* plans.get(view, goal, nowMs);
+  if (typeof plan === "string") return { what, progress: plan };
+  if (plan instanceof Refusal)
+    return { what, progress: "refused", error: errorName(plan.errorCode), message: plan.message };
+  const { moveAt: _, blocked, ...numbers } = plan;
+  const blockers = yield* mapSteps(blocked, ({ topicName: topic, partitionIndex, message }) => ({
+    ...visiblePartition({ topic, partitionIndex }, caller),
+    reason: message,
+  }));
+  const { items: moves, ...position } = yield* takeVisiblePage(movesAfter(view, plan, page.after), {
+    limit: page.limit,
+    positionOf: ({ topic, partitionIndex }: PlannedMove) => [topic, partitionIndex],
+    isVisible: ({ topic }) => mayDescribe(caller, topic),
+  });
+  return { what, progress: "done", summary: { ...numbers, blockers }, moves, ...position };
+}
+
+function* movesAfter(view: MetadataView, plan: Plan, after: string | null): Iterable<PlannedMove> {
+  const first = after === null ? 0 : indexAfter(view, plan, new PositionReader(after));
+  for (let index = first; index < plan.moveCount; index++) yield namedMove(view, plan, index);
+}
+
+/** A position is a partition rather than an index, which would reveal where the hidden topics are. */
+function indexAfter(view: MetadataView, plan: Plan, position: PositionReader): number {
+  const lastTopic = position.text();
+  const lastIndex = position.number();
+  let low = 0;
+  let high = plan.moveCount;
+  while (low < high) {
+    const middle = Math.floor((low + high) / 2);
+    const { topic, partitionIndex } = namedMove(view, plan, middle);
+    const isAfter = topic === lastTopic ? partitionIndex > lastIndex : topic > lastTopic;
+    if (isAfter) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}
+
+function namedMove(view: MetadataView, plan: Plan, index: number): PlannedMove {
+  const { topicId, partitionIndex, from, to } = plan.moveAt(index);
+  return { topic: view.topicById(topicId)?.name ?? "", partitionIndex, from, to };
+}
+
+export function visibleOperation(status: OperationStatus, caller: Caller): VisibleOperation {
+  return {
+    ...status,
+    topic: mayDescribe(caller, status.topic) ? status.topic : null,
+    moves: status.moves.map((move) => ({ ...move, ...visiblePartition(move, caller) })),
+    blockers: status.blockers.map((blocker) => ({
+      ...blocker,
+      ...visiblePartition(blocker, caller),
+    })),
+  };
+}
+
+function visiblePartition(
+  { topic, partitionIndex }: VisiblePartition,
+  caller: Caller,
+): VisiblePartition {
+  return mayDescribe(caller, topic)
+    ? { topic, partitionIndex }
+    : { topic: null, partitionIndex: null };
+}
+
+/** Does not log denials: the caller has not requested these topics. */
+function mayDescribe(caller: Caller, topic: string | null): boolean {
+  return topic !== null && caller.authorize(onTopic(Operation.DESCRIBE, topic), { quiet: true });
+}

@@ -1,0 +1,60 @@
+/** The arguments, files and warnings of the commands that move replicas. */
+
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { listTopics } from "../../../cli/metadata/topic-commands.ts";
+import { readAssignmentFile } from "../../../cli/operations/assignment-file.ts";
+import { rateOf } from "../../../cli/operations/operation-options.ts";
+import { startReassignment } from "../../../cli/operations/reassignment-commands.ts";
+import { LiveGateway } from "../gateway/live-gateway.ts";
+import { liveClient } from "./live-client.ts";
+
+function read(content: string) {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, "plan.json"), content);
+  return readAssignmentFile(join(folder, "plan.json"));
+}
+
+test("a rate needs a unit, and only the word unlimited removes the throttle", () => {
+  expect(["1.5KiB", "10MB/s", "1gib", "unlimited"].map(rateOf)).toEqual([1536, 1e7, 2 ** 30, 0]);
+  for (const text of ["50", "0MiB", "-1MiB", "5Mbit", ""])
+    expect(() => rateOf(text)).toThrow("with a unit");
+});
+
+test("Apache's file is read unless it is malformed or names a log directory", () => {
+  const file =
+    '{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[1],"log_dirs":["any"]}]}';
+  expect(read(file)).toEqual([{ topic_name: "t", partition_id: 0, replicas: [1] }]);
+  expect(() => read(file.replace("any", "/disk"))).toThrow("names a log directory for t/0");
+  expect(() => read(file.replace("[1]", "1"))).toThrow("The field partitions.0.replicas");
+  expect(() => read(`Proposed partition reassignment ${file}`)).toThrow("Invalid JSON");
+});
+
+test("a topic shows the range of its replication factors, without replicas that are being added", async () => {
+  const gateway = LiveGateway.formatted();
+  const { client } = liveClient(gateway);
+  await gateway.join(11, 12, 13);
+  await client.topics.create({
+    topic_name: "t",
+    replicas_assignments: { 0: [11, 12], 1: [11, 12] },
+  });
+  await client.reassignments.start({ topic: "t", partition: 0, replicas: [11, 13] });
+  expect((await listTopics(client)).value).toMatchObject([{ replication_factors: [2] }]);
+  await client.reassignments.start({ topic: "t", partition: 1, replicas: [11] });
+  expect((await listTopics(client)).lines[1]).toMatch(/^t +2 +1 to 2 /);
+});
+
+test("the reassignment of a partition without a leader prints a warning", async () => {
+  const gateway = LiveGateway.formatted();
+  const { client } = liveClient(gateway);
+  await gateway.join(11, 12);
+  await client.topics.create({ topic_name: "t", replicas_assignments: { 0: [11] } });
+  await client.brokers.unregister(11);
+  const printed = vi.spyOn(console, "error").mockImplementation(() => undefined);
+  onTestFinished(() => printed.mockRestore());
+  await startReassignment(client, "t", 0, { replicas: [12] });
+  expect(printed.mock.calls).toEqual([[expect.stringMatching(/^Warning: t\/0 has no leader/)]]);
+});

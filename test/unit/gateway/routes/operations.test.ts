@@ -1,0 +1,139 @@
+/** Plans and operations over HTTP: pages, hidden topics, retries and refusals. */
+
+import { expect, test } from "vitest";
+import { liveClient } from "../../client/live-client.ts";
+import { LiveGateway, type LiveOptions, WITH_AUTHORIZER } from "../live-gateway.ts";
+
+const DRAIN = { goal: "decommission", broker_ids: [101] } as const;
+
+/** Broker 101 has all replicas, and broker 102 is empty. */
+async function fill(gateway: LiveGateway, partitions: number): Promise<void> {
+  await gateway.join(101);
+  for (const topic_name of ["a", "secret", "z"])
+    await gateway.ask("POST", "/topics", { topic_name, partitions_count: partitions });
+  await gateway.join(102);
+}
+
+async function filled(partitions: number, options?: LiveOptions) {
+  const gateway = LiveGateway.formatted(58, options);
+  await fill(gateway, partitions);
+  return { ...liveClient(gateway).client, gateway };
+}
+
+test("all pages of a plan belong to one state, also after a deletion and a failover", async () => {
+  const { gateway, operations, topics } = await filled(2);
+  const names: string[] = [];
+  for await (const move of operations.plan(DRAIN, { pageSize: 3 })) {
+    if (names.length === 0) {
+      await topics.delete("z");
+      gateway.kill(gateway.cluster.leader());
+    }
+    names.push(`${move.topic_name}/${move.partition_id}`);
+  }
+  expect(names).toEqual(["a/0", "a/1", "secret/0", "secret/1", "z/0", "z/1"]);
+});
+
+test("a long plan is computed in several reads, and a second plan waits for it", async () => {
+  const { gateway, operations } = await filled(100, { workBudget: 20 });
+  const seen = new Set<string>();
+  gateway.intercept = (call) => {
+    const reply = call();
+    if (reply.kind === "result" && reply.result.what === "plan") seen.add(reply.result.progress);
+    return reply;
+  };
+  const plans = await Promise.all([
+    operations.plan(DRAIN).all(),
+    operations.plan({ goal: "rebalance" }).all(),
+  ]);
+  expect(plans.map(({ length }) => length)).toEqual([300, 150]);
+  expect([...seen]).toEqual(["computing", "waiting", "done"]);
+});
+
+test("plans and operations name only the topics that the caller may describe", async () => {
+  const gateway = await LiveGateway.secured(58, {
+    properties: { ...WITH_AUTHORIZER, "super.users": "User:admin" },
+  });
+  await fill(gateway, 1);
+  const allow = {
+    pattern_type: "LITERAL",
+    principal: "User:bob",
+    host: "*",
+    permission: "ALLOW",
+    operation: "ALTER",
+  };
+  const data = [
+    ["CLUSTER", "kafka-cluster"],
+    ["TOPIC", "a"],
+    ["TOPIC", "z"],
+  ].map(([resource_type, resource_name]) => ({ ...allow, resource_type, resource_name }));
+  await gateway.ask("POST", "/acls:batch", { data });
+  const { operations } = liveClient(gateway, { token: await gateway.makeToken("User:bob") }).client;
+  expect(await operations.plan(DRAIN, { pageSize: 1 }).all()).toMatchObject([
+    { topic_name: "a" },
+    { topic_name: "z" },
+  ]);
+  const raise = {
+    goal: "replication-factor",
+    topic_name: "secret",
+    replication_factor: 2,
+  } as const;
+  for (const topic_name of ["secret", "absent"])
+    await expect(operations.plan({ ...raise, topic_name }).first()).rejects.toMatchObject({
+      status: 403,
+    });
+
+  await gateway.ask("POST", "/operations", raise);
+  gateway.cluster.run(1000);
+  const hidden = { topic_name: null, partition_id: null };
+  const responses = [await operations.current(), await operations.cancel()];
+  for (const { value } of responses)
+    expect(value).toMatchObject({ topic_name: null, moves: [hidden] });
+  gateway.cluster.run(1000);
+
+  await gateway.ask("POST", "/brokers/101:unregister");
+  await operations.start(DRAIN);
+  gateway.cluster.run(1000);
+  const blocked = [await operations.plan(DRAIN).first(), await operations.current()];
+  for (const { value } of blocked)
+    expect(value?.blockers).toMatchObject([{ topic_name: "a" }, hidden, { topic_name: "z" }]);
+  expect(JSON.stringify([responses, blocked])).not.toContain("secret");
+});
+
+test("a start whose reply is lost succeeds, and a second operation is refused", async () => {
+  const { gateway, operations } = await filled(1);
+  gateway.intercept = (call) => {
+    call();
+    gateway.intercept = null;
+    throw new Error("Network connection lost.");
+  };
+  expect((await gateway.ask("DELETE", "/brokers/101")).status).toBe(202);
+  await expect(operations.start({ goal: "rebalance" })).rejects.toThrow("Another operation");
+  expect((await gateway.get("/brokers/101")).body.is_fenced).toBe(false);
+});
+
+test("invalid requests name the reason, and neither they nor a validation start an operation", async () => {
+  const { gateway, operations } = await filled(1);
+  for (const [method, path, body, status, message] of [
+    [
+      "POST",
+      "/operations",
+      { goal: "rebalance", topic_name: "a" },
+      400,
+      "Only the goal replication-factor takes topic_name.",
+    ],
+    ["POST", "/operations", { goal: "decommission" }, 400, "requires broker_ids."],
+    ["POST", "/brokers:delete", { broker_ids: [101, 102] }, 400, "Too few brokers"],
+    ["DELETE", "/brokers/9", undefined, 404, "Broker 9"],
+    ["DELETE", "/brokers/101?should_shutdown=true", undefined, 400, "does not stop brokers"],
+    ["DELETE", "/brokers/101:unregister", undefined, 405, "Allowed: POST."],
+    ["POST", "/operations:pause", undefined, 404, "No operation is in progress."],
+    ["GET", "/reassignment-plan?page_token=YQ", undefined, 400, "Invalid page_token."],
+  ] as const) {
+    expect(await gateway.ask(method, path, body)).toMatchObject({
+      status,
+      body: { message: expect.stringContaining(message) },
+    });
+  }
+  await operations.start({ ...DRAIN, validate_only: true });
+  expect((await operations.current()).value).toBeNull();
+});

@@ -1,0 +1,37 @@
+/** The metrics of the operation that moves replicas. All are 0 while none is in progress. */
+
+import type { OperationFacts } from "../../../src/controller/api/controller-facts.ts";
+import { type ControllerFamily, gauge, type Read } from "./controller-family.ts";
+
+function ofOperation(read: (operation: OperationFacts) => number | boolean): Read {
+  return ({ metadata }) =>
+    metadata && (metadata.operation === null ? 0 : Number(read(metadata.operation)));
+}
+
+export const OPERATION_FAMILIES: readonly ControllerFamily[] = [
+  gauge(
+    "quorate_operation_in_progress",
+    "1 from the start of an operation that moves replicas to its end, else 0.",
+    ofOperation(() => true),
+  ),
+  gauge(
+    "quorate_operation_paused",
+    "1 while the operation is paused, by an operator or by the controller, else 0.",
+    ofOperation(({ isPaused }) => isPaused),
+  ),
+  gauge(
+    "quorate_operation_stalled",
+    "1 while a move of the operation makes no progress or all remaining ones are blocked, else 0.",
+    ofOperation(({ isStalled }) => isStalled),
+  ),
+  gauge(
+    "quorate_operation_active_moves",
+    "Partitions that the operation is copying.",
+    ofOperation(({ activeMoves }) => activeMoves),
+  ),
+  gauge(
+    "quorate_operation_remaining_moves",
+    "Partitions that the operation still has to change, including those that it is copying.",
+    ofOperation(({ remainingMoves }) => remainingMoves),
+  ),
+];

@@ -1,0 +1,192 @@
+/** Routes that start, describe and control the operation that moves replicas. A cluster runs one at a time. */
+
+import * as v from "valibot";
+import type { RequestedChange } from "../../../src/controller/api/operations.ts";
+import { APACHE_ADVICE } from "../../../src/state/operations/operation.ts";
+import { newUuid } from "../http/kafka-uuid.ts";
+import { CLUSTER } from "../routing/cluster-path.ts";
+import { brokerIds, goalOf } from "../routing/goals.ts";
+import { boolean, fields, int32, integer, listOf, oneOf, text } from "../routing/input.ts";
+import { operationJson } from "../routing/operation-presentation.ts";
+import { consistencyQuery } from "../routing/parameters.ts";
+import { ALTER_CLUSTER, DESCRIBE_CLUSTER, type Route, route } from "../routing/route.ts";
+import type { Call } from "../routing/route-context.ts";
+import { GOALS, OPERATION_SCHEMAS } from "../schemas/operation-schemas.ts";
+import { BROKERS, uuid } from "./brokers.ts";
+import { withoutDuplicatePartitions } from "./reassignments.ts";
+
+const OPERATIONS = `${CLUSTER}/operations`;
+const MAX_ASSIGNMENTS = 10_000;
+
+/** What the declarations of all changes of an operation have in common. */
+export const OPERATION_CHANGE = {
+  tag: "Operations",
+  permission: ALTER_CLUSTER,
+  noIdempotencyReason: "it is safe to repeat.",
+  followerAdvice: APACHE_ADVICE,
+} as const;
+
+const CHANGED = {
+  200: { description: "The operation after the change.", schema: OPERATION_SCHEMAS.KafkaOperation },
+};
+
+const rate = v.pipe(
+  integer(0, Number.MAX_SAFE_INTEGER),
+  v.description(
+    "The replication throttle of each broker; 0 for none. An operation starts with 50 MiB/s by default.",
+  ),
+);
+
+async function change(
+  { links, quorumClient }: Call<unknown, unknown, unknown>,
+  requested: RequestedChange,
+) {
+  return operationJson(links, await quorumClient.changeOperation(requested));
+}
+
+const list = route({
+  method: "GET",
+  path: OPERATIONS,
+  operationId: "listOperations",
+  tag: "Operations",
+  summary: "Describe the current operation, or else the last one",
+  query: consistencyQuery,
+  responses: {
+    200: {
+      description: "One operation; none before the first.",
+      schema: OPERATION_SCHEMAS.KafkaOperationList,
+    },
+  },
+  permission: DESCRIBE_CLUSTER,
+  async handle(call) {
+    const { operation } = await call.quorumClient.read({ what: "operation" });
+    const data = operation === null ? [] : [operationJson(call.links, operation)];
+    return call.ok(call.links.list("KafkaOperationList", [], "operations", data));
+  },
+});
+
+const start = route({
+  ...OPERATION_CHANGE,
+  method: "POST",
+  path: OPERATIONS,
+  operationId: "startOperation",
+  summary: "Start an operation",
+  description:
+    "The goal decommission takes broker_ids, replication-factor takes topic_name and replication_factor, and assignments takes assignments. Refused during another operation, and in a quorum with Apache controllers.",
+  noIdempotencyReason: "a request with an operation_id is safe to repeat.",
+  body: fields({
+    goal: oneOf(GOALS),
+    broker_ids: v.optional(brokerIds),
+    topic_name: v.optional(text(249)),
+    replication_factor: v.optional(integer(1, 32767)),
+    assignments: v.optional(
+      v.pipe(
+        listOf(
+          fields({ topic_name: text(249), partition_id: int32, replicas: brokerIds }),
+          MAX_ASSIGNMENTS,
+        ),
+        withoutDuplicatePartitions(),
+      ),
+    ),
+    rate_bytes_per_second: v.optional(rate),
+    max_moves_per_broker: v.optional(
+      v.pipe(
+        integer(1, 50),
+        v.description("The concurrent moves from and to each broker. Default: 5."),
+      ),
+    ),
+    operation_id: v.optional(
+      v.pipe(
+        uuid,
+        v.description(
+          "A Kafka UUID. If the latest operation has this id, the request only describes it. Default: a random UUID.",
+        ),
+      ),
+    ),
+    validate_only: v.optional(boolean, false),
+  }),
+  responses: {
+    200: {
+      description: "The request is valid. Nothing was started.",
+      schema: OPERATION_SCHEMAS.KafkaOperation,
+    },
+    202: { description: "Started.", schema: OPERATION_SCHEMAS.KafkaOperation },
+  },
+  async handle(call) {
+    const { body } = call;
+    const operation = await change(call, {
+      what: "start",
+      operationId: body.operation_id ?? newUuid(),
+      goal: goalOf(body),
+      rateBytesPerSecond: body.rate_bytes_per_second,
+      maxMovesPerBroker: body.max_moves_per_broker,
+      validateOnly: body.validate_only,
+    });
+    return body.validate_only ? call.ok(operation) : call.accepted(operation);
+  },
+});
+
+function controlRoute(
+  what: "pause" | "resume" | "cancel",
+  summary: string,
+  description: string,
+): Route {
+  return route({
+    ...OPERATION_CHANGE,
+    method: "POST",
+    path: `${OPERATIONS}:${what}`,
+    operationId: `${what}Operation`,
+    summary,
+    description,
+    responses: CHANGED,
+    handle: async (call) => call.ok(await change(call, { what })),
+  });
+}
+
+const setRate = route({
+  ...OPERATION_CHANGE,
+  method: "POST",
+  path: `${OPERATIONS}:throttle`,
+  operationId: "throttleOperation",
+  summary: "Change the rate of the operation",
+  body: fields({ rate_bytes_per_second: rate }),
+  responses: CHANGED,
+  async handle(call) {
+    return call.ok(
+      await change(call, { what: "rate", rateBytesPerSecond: call.body.rate_bytes_per_second }),
+    );
+  },
+});
+
+const recommission = route({
+  ...OPERATION_CHANGE,
+  method: "POST",
+  path: `${BROKERS}:recommission`,
+  operationId: "recommissionBrokers",
+  summary: "Let decommissioned brokers get replicas again",
+  description: "Moves nothing. A rebalance fills them.",
+  body: fields({ broker_ids: brokerIds }),
+  responses: { 204: { description: "Recommissioned.", schema: null } },
+  async handle(call) {
+    await change(call, { what: "recommission", brokerIds: call.body.broker_ids });
+    return call.nothing();
+  },
+});
+
+export const operationRoutes: readonly Route[] = [
+  list,
+  start,
+  controlRoute(
+    "pause",
+    "Pause the operation",
+    "The moves in progress finish. No further one starts.",
+  ),
+  controlRoute("resume", "Resume the operation", "Also after the controller has paused it."),
+  controlRoute(
+    "cancel",
+    "Cancel the operation",
+    "The moves in progress are reverted where that is safe. Finished moves stay.",
+  ),
+  setRate,
+  recommission,
+];

@@ -1,0 +1,107 @@
+/** The route that plans a decommission, a rebalance or another replication factor. */
+
+import * as v from "valibot";
+import type { Page, ReadOf } from "../../../src/controller/api/api.ts";
+import { badRequest, kafkaError } from "../http/kafka-error.ts";
+import { wait } from "../http/timers.ts";
+import type { QuorumClient } from "../quorum/quorum-client.ts";
+import { readVisible } from "../quorum/read-visible.ts";
+import type { RequestState } from "../quorum/request-state.ts";
+import { CLUSTER } from "../routing/cluster-path.ts";
+import { brokerIds, goalOf } from "../routing/goals.ts";
+import { integerText, oneOf, text } from "../routing/input.ts";
+import { moveJson, planSummaryJson } from "../routing/operation-presentation.ts";
+import { consistencyQuery, pageOf, pageQuery } from "../routing/parameters.ts";
+import { DESCRIBE_CLUSTER, type Route, route } from "../routing/route.ts";
+import { OPERATION_SCHEMAS, PLAN_GOALS } from "../schemas/operation-schemas.ts";
+
+const PAUSE_MS = 250;
+const MAX_WAIT_MS = 30_000;
+
+const brokerIdList = v.pipe(
+  v.string(),
+  v.regex(/^\d+(,\d+)*$/, "must be broker ids, separated by commas"),
+  v.description("For decommission: broker ids, separated by commas."),
+  v.transform((given) => given.split(",").map(Number)),
+  brokerIds,
+);
+
+const get = route({
+  method: "GET",
+  path: `${CLUSTER}/reassignment-plan`,
+  operationId: "getReassignmentPlan",
+  tag: "Operations",
+  summary: "Plan a decommission, a rebalance or another replication factor",
+  description:
+    "Changes nothing. All pages belong to the offset of the first one. They list the moves of the topics that the caller may describe; the numbers cover all topics.",
+  query: {
+    goal: v.optional(oneOf(PLAN_GOALS), "rebalance"),
+    broker_ids: v.optional(brokerIdList),
+    topic_name: v.optional(
+      v.pipe(text(249), v.description("For replication-factor. Requires DESCRIBE on the topic.")),
+    ),
+    replication_factor: v.optional(integerText(1, 32767)),
+    ...pageQuery(5000),
+    ...consistencyQuery,
+  },
+  responses: {
+    200: {
+      description: "The plan with a page of its moves, by topic name and partition.",
+      schema: OPERATION_SCHEMAS.KafkaReassignmentPlan,
+    },
+  },
+  permission: DESCRIBE_CLUSTER,
+  async handle(call) {
+    const { request, quorumClient } = call;
+    const goal = goalOf(call.query);
+    let summary = {};
+    const { items, next } = await readVisible(
+      request,
+      pinnedPage(request, pageOf(call.query)),
+      async (page) => {
+        const part = await readPlan(quorumClient, { what: "plan", goal, page });
+        summary = planSummaryJson(part.summary);
+        return part;
+      },
+      ({ moves }) => moves,
+    );
+    const link = call.nextLink(next && `${request.asOf?.offset} ${next}`);
+    const list = call.links.list(
+      "KafkaReassignmentPlan",
+      [],
+      "reassignment-plan",
+      items.map(moveJson),
+      link,
+    );
+    return call.ok({ ...list, ...summary });
+  },
+});
+
+/** A page token begins with the offset of the plan, because the moves of two plans do not add up to a valid one. */
+function pinnedPage(request: RequestState, page: Page): Page {
+  if (page.after === null) return page;
+  const [, offset, after] = /^(\d{1,15}) (.+)$/.exec(page.after) ?? [];
+  if (after === undefined) throw badRequest("Invalid page_token.");
+  request.consistency = { kind: "at-offset", offset: Number(offset), anywhere: false };
+  return { ...page, after };
+}
+
+/** Repeats the read until the controller has computed all parts of the plan. Throws an HttpError. */
+async function readPlan(quorumClient: QuorumClient, read: ReadOf<"plan">) {
+  for (let waitedMs = 0; waitedMs < MAX_WAIT_MS; ) {
+    const result = await quorumClient.readAtLeader(read);
+    if (result.progress === "done") return result;
+    if (result.progress === "refused") throw kafkaError(result.error, result.message);
+    if (result.progress === "computing") quorumClient.request.pinReadOffset();
+    else {
+      await wait(quorumClient.timers, PAUSE_MS);
+      waitedMs += PAUSE_MS;
+    }
+  }
+  throw kafkaError(
+    "THROTTLING_QUOTA_EXCEEDED",
+    "The controller is computing other plans. Retry later.",
+  );
+}
+
+export const planRoutes: readonly Route[] = [get];

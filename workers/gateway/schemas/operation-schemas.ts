@@ -1,0 +1,125 @@
+/** Response schemas of plans and operations that move replicas. */
+
+import * as v from "valibot";
+import { count, ids, int, item, list, related } from "./common-schemas.ts";
+
+export const PLAN_GOALS = ["decommission", "rebalance", "replication-factor"] as const;
+export const GOALS = [...PLAN_GOALS, "assignments"] as const;
+
+const partition = {
+  topic_name: v.pipe(
+    v.nullable(v.string()),
+    v.description("Null without a topic that the caller may describe."),
+  ),
+  partition_id: v.nullable(int),
+};
+const replicas = { from_replicas: ids, to_replicas: ids };
+const blockers = {
+  blocked_count: count,
+  blockers: v.pipe(
+    v.array(v.strictObject({ ...partition, reason: v.string() })),
+    v.description("The first of the partitions that cannot move now."),
+  ),
+};
+
+const KafkaOperation = item("KafkaOperation", {
+  operation_id: v.string(),
+  goal: v.picklist(GOALS),
+  broker_ids: ids,
+  topic_name: partition.topic_name,
+  replication_factor: v.nullable(int),
+  state: v.picklist(["running", "paused", "cancelling", "completed", "cancelled"]),
+  pause_reason: v.nullable(v.string()),
+  is_stalled: v.pipe(
+    v.boolean(),
+    v.description("Whether a move makes no progress, or all remaining ones are blocked."),
+  ),
+  principal: v.string(),
+  started_timestamp_ms: int,
+  ended_timestamp_ms: v.nullable(int),
+  rate_bytes_per_second: v.pipe(count, v.description("For each broker; 0 without a throttle.")),
+  max_moves_per_broker: count,
+  finished_moves: count,
+  remaining_moves: v.pipe(
+    v.nullable(count),
+    v.description("Includes those in progress. Null until the controller has a plan."),
+  ),
+  moves: v.pipe(
+    v.array(
+      v.strictObject({
+        ...partition,
+        ...replicas,
+        age_ms: int,
+        stall_reason: v.nullable(v.string()),
+      }),
+    ),
+    v.description("The moves in progress."),
+  ),
+  ...blockers,
+  leaving_broker_ids: v.pipe(
+    ids,
+    v.description(
+      "The brokers that get no new replicas, because of this or an earlier decommission.",
+    ),
+  ),
+});
+
+const KafkaReassignmentPlan = list(
+  "KafkaReassignmentPlan",
+  v.strictObject({ topic_name: v.string(), partition_id: int, ...replicas }),
+  {
+    move_count: v.pipe(
+      count,
+      v.description("The partitions that change, also in topics that the caller may not describe."),
+    ),
+    copies: v.pipe(count, v.description("The replicas that brokers have to copy.")),
+    copies_lower_bound: v.pipe(
+      count,
+      v.description(
+        "No plan with equally even counts has fewer copies. The optimum can be higher.",
+      ),
+    ),
+    rack_violations_before: count,
+    rack_violations_after: count,
+    brokers: v.array(
+      v.strictObject({
+        broker_id: int,
+        rack: v.nullable(v.string()),
+        replicas_before: count,
+        replicas_after: count,
+        preferred_leaders_before: count,
+        preferred_leaders_after: count,
+      }),
+    ),
+    ...blockers,
+    warnings: v.array(v.string()),
+  },
+);
+
+const KafkaBrokerRemoval = item("KafkaBrokerRemoval", {
+  broker_id: int,
+  broker: related,
+  broker_task: related,
+});
+const KafkaBrokerTask = item("KafkaBrokerTask", {
+  broker_id: int,
+  task_type: v.literal("remove-broker"),
+  task_status: v.picklist(["IN_PROGRESS", "SUCCESS", "FAILED"]),
+  shutdown_scheduled: v.boolean(),
+  sub_task_statuses: v.strictObject({
+    partition_reassignment_status: v.picklist(["IN_PROGRESS", "COMPLETED", "CANCELED"]),
+  }),
+  created_at: v.string(),
+  updated_at: v.string(),
+  broker: related,
+});
+
+export const OPERATION_SCHEMAS = {
+  KafkaOperation,
+  KafkaOperationList: list("KafkaOperationList", KafkaOperation),
+  KafkaReassignmentPlan,
+  KafkaBrokerRemoval,
+  KafkaBrokerRemovalList: list("KafkaBrokerRemovalList", KafkaBrokerRemoval),
+  KafkaBrokerTask,
+  KafkaBrokerTaskList: list("KafkaBrokerTaskList", KafkaBrokerTask),
+};
