@@ -153,6 +153,13 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Controller {{ $labels.controller_id }} sends no records to brokers that have newer metadata. See docs/operating/faults.md#broker-ahead."
+      # Applications do not notice a short loss of the link.
+      - alert: BrokersSilent
+        expr: quorate_controller_fault{fault="brokers-silent"} == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Controller {{ $labels.controller_id }} has lost contact with all brokers, and holds their fencing back. See docs/operating/faults.md#brokers-silent."
       - alert: DiskFull
         expr: quorate_controller_fault{fault="disk-full"} == 1 or increase(quorate_controller_faults_total{fault="disk-full"}[15m]) > 0
         labels: { severity: critical }

@@ -11,6 +11,8 @@ export type LogFormat = "text" | "json";
 const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = {
   "broker-unfenced": ({ brokerId }) => `broker ${brokerId} joined`,
   "broker-fenced": fencingSentence,
+  "broker-disconnected": ({ brokerId, reason }) =>
+    `broker ${brokerId} disconnected, and keeps its session (${reason})`,
   "role-changed": roleSentence,
   audit: auditSentence,
   "authorization-denied": ({ principal, operation, resource, request }) =>
@@ -131,6 +133,7 @@ function fencingSentence(event: LogEvent): string {
     Number(sinceContactMs) < 0 ? "" : ` after ${Math.floor(Number(sinceContactMs) / 1000)} s`;
   const reasons: Record<string, string> = {
     "shut-down": "shut down",
+    "connections-closed": "fenced after it closed its connections",
     requested: "fenced at its own request",
   };
   const reason = reasons[String(cause)] ?? `fenced${silence} without heartbeat`;

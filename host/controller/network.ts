@@ -55,6 +55,7 @@ export async function openNetwork(
       tls,
       socketPath: sockets.kafka,
       limits: { total: config.connections.maxTotal },
+      disconnectGraceMs: config.brokerDisconnectGraceMs,
       acceptsPerSecond: config.connections.acceptsPerSecond,
       writeLine,
     });

@@ -276,7 +276,7 @@ export class QuorumNode implements OpenNode {
         return;
       case "disconnected":
         if (event.limit !== undefined) this.#metrics.exceededLimits[event.limit] += 1;
-        this.#connections.remove(event.connectionId);
+        this.#connections.onDisconnected(event);
         return;
       case "peer-request":
         this.#onPeerRequest(event.callId, event.bytes, nowMs);

@@ -145,7 +145,12 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     calls: new ApiCalls(parts),
     storageWatch,
     recordWatch: new RecordWatch(parts),
-    brokerWatch: new BrokerWatch({ guard, replica, faults }),
+    brokerWatch: new BrokerWatch({
+      guard,
+      replica,
+      faults,
+      heldBrokers: () => leadership.active?.heldBrokers ?? [],
+    }),
     ownMembership: following ?? new OwnMembership(parts),
   };
 }

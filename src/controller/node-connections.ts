@@ -7,6 +7,8 @@ import { ConnectionRank } from "../limits/connection-limit.ts";
 import type { MemoryBudget } from "../limits/memory-budget.ts";
 import { decodeControllerCall, isControllerCall } from "../protocol/controller-call.ts";
 import type { SendOrder } from "../raft/raft-outbox.ts";
+import type { EndedBy } from "../state/brokers/broker-contacts.ts";
+import type { FailureDetector } from "../state/brokers/failure-detector.ts";
 import { GATEWAY_RETENTION_MS } from "./api/idempotency.ts";
 import { ConnectionTokens, TOKEN_INVALID } from "./kafka/connection-tokens.ts";
 import { initialClient, KafkaConnection, type ResponseSlot } from "./kafka/kafka-connection.ts";
@@ -104,6 +106,10 @@ export class NodeConnections {
     return this.#connections.size;
   }
 
+  get #detector(): FailureDetector | undefined {
+    return this.#parts()?.leadership.active?.scope.detector;
+  }
+
   nextDeadlineMs(): number {
     return Math.min(
       this.#connectionTokens.nextDeadlineMs(),
@@ -125,9 +131,11 @@ export class NodeConnections {
       client: initialClient(event, listenerSecurity),
       credentials: (listener === null && event.credentials) || null,
       openedMs: nowMs,
+      isBridged: event.isBridged,
       maxRequestBytes: this.#buffers.maxBytes,
     });
     this.#connections.set(connectionId, connection);
+    this.#detector?.contacts.onOpened(connection, nowMs);
     this.#connectionTokens.add(connection, nowMs);
     if (listener !== null)
       this.#idleCheckMs = Math.min(this.#idleCheckMs, nowMs + this.#config.connections.maxIdleMs);
@@ -148,7 +156,10 @@ export class NodeConnections {
 
   #raiseRank(connection: KafkaConnection, rank: number): void {
     if (rank <= connection.rank) return;
-    if (rank === ConnectionRank.VOTER) this.#buffers.remove(connection);
+    if (rank === ConnectionRank.VOTER) {
+      this.#buffers.remove(connection);
+      this.#detector?.contacts.onIdentified(connection.connectionId);
+    }
     connection.rank = rank;
     this.#outbox.push({ kind: "rank", connectionId: connection.connectionId, rank });
   }
@@ -267,19 +278,29 @@ export class NodeConnections {
     const bytes = connection.takeReady();
     if (bytes !== null) this.#outbox.push({ kind: "write", connectionId, bytes });
     this.#outbox.push({ kind: "close", connectionId, reason });
-    this.remove(connectionId);
+    this.#remove(connectionId, "quorate");
   }
 
-  remove(connectionId: number): void {
+  onDisconnected(event: Extract<NodeEvent, { kind: "disconnected" }>): void {
+    const { connectionId, limit, isEndedByClient } = event;
+    const isOwn = limit !== undefined || this.#connections.get(connectionId)?.isBridged === true;
+    if (isEndedByClient === true) this.#remove(connectionId, "client");
+    else this.#remove(connectionId, isOwn ? "quorate" : "unknown");
+  }
+
+  #remove(connectionId: number, endedBy: EndedBy): void {
     const connection = this.#connections.get(connectionId);
     if (connection === undefined) return;
+    const parts = this.#parts();
+    if (parts !== null)
+      this.#detector?.onConnectionEnded(connection, endedBy, parts.scheduler.nowMs);
     this.#connectionTokens.remove(connection);
     this.#sasl.remove(connection);
     this.#outbox.remove(connection);
     this.#buffersOf(connection).remove(connection);
     this.#pipelining.delete(connection);
     for (const responder of connection.pendingResponders()) {
-      this.#parts()?.replica.cancelRequest(responder);
+      parts?.replica.cancelRequest(responder);
     }
     this.#connections.delete(connectionId);
     connection.release();

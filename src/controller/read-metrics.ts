@@ -101,6 +101,7 @@ function readMetadataFacts(
     brokers: view.brokers().map((broker) => brokerFacts(broker, sessions, nowMs)),
     counts: log.counter.counts(() => view, nowMs),
     operation: operationFacts(describeOperation(view, clock.timeMs(nowMs))),
+    watchedBrokers: leadership.active?.scope.detector.watchedCount(view, nowMs) ?? 0,
     rememberedAnswers: view.storedResponseCount(),
     features: { ...Object.fromEntries(view.features()), "kraft.version": kraftVersionOf(view) },
   };
@@ -140,6 +141,7 @@ function readRuntime({ parts, metrics, connections }: MetricsSource, nowMs: numb
     timedOutOperations: metrics.timedOutOperations,
     newActiveControllers: metrics.newActiveControllers,
     leaderChanges: Object.fromEntries(parts?.replica.leaderChangeCounts ?? []),
+    fencings: Object.fromEntries(metrics.fencings),
     uncleanElections: parts?.metadata.log.counter.elections.uncleanElections ?? 0,
     electionsFromElr: parts?.metadata.log.counter.elections.electionsFromElr ?? 0,
     appendedRecords: metrics.appendedRecords,

@@ -16,7 +16,10 @@ const brokers: Broker[] = [];
 let quorate: Quorate;
 
 beforeAll(async () => {
-  quorate = await Quorate.start({ properties: { "broker.session.timeout.ms": "6000" } });
+  // With early fencing, the cause would depend on the load of the machine.
+  quorate = await Quorate.start({
+    properties: { "broker.session.timeout.ms": "6000", "quorate.broker.disconnect.grace.ms": "0" },
+  });
   const [version = TOOL_VERSION] = await usableVersions([TOOL_VERSION, ...SERVER_VERSIONS]);
   const { clusterId, bootstrapControllers: controllers } = quorate;
   const properties = { "broker.heartbeat.interval.ms": "500" };

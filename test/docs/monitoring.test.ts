@@ -122,9 +122,10 @@ test("each fault fires its own alert while it lasts, and after a repair between 
     ];
   });
   const firing = FAULT_NAMES.flatMap((fault) =>
-    (["controller-down", "broker-ahead"].includes(fault) ? ["lasts"] : ["lasts", "repaired"]).map(
-      (when) => `{alertname="${alertOf(fault)}",instance="${fault} ${when}"}`,
-    ),
+    (["controller-down", "broker-ahead", "brokers-silent"].includes(fault)
+      ? ["lasts"]
+      : ["lasts", "repaired"]
+    ).map((when) => `{alertname="${alertOf(fault)}",instance="${fault} ${when}"}`),
   );
   expectResults(series, { 'max by (alertname, instance) (ALERTS{alertstate="firing"})': firing });
 });

@@ -112,7 +112,7 @@ test("10,000 messages are produced and all consumed by a group, and a transactio
   expect(consumed.received).toEqual({ plain: [[0, 9_999]], tx: [[0, 29]] });
 });
 
-test("a killed broker is fenced when its session expires, its leaderships move, and it rejoins the ISR after a restart", async () => {
+test("a killed broker is fenced, its leaderships move, and it rejoins the ISR after a restart", async () => {
   await broker(11).kill();
   // One description for both: the next one can come from a broker that has not applied the fencing yet.
   await vi.waitFor(async () => {

@@ -155,10 +155,17 @@ export function isControllerId(value: number): boolean {
   return Number.isInteger(value) && value >= 0 && value < 2 ** 31;
 }
 
+/** Brokers reach Cloudflare over the internet, so the silence of all of them is more likely a lost link than a failure. */
+const CLOUDFLARE_DEFAULTS = { "quorate.broker.silence.hold.ms": "900000" };
+
 /** The Kafka properties of a controller, including secrets. */
 export function controllerProperties(env: Env): Record<string, string> {
   const secret = env.DELEGATION_TOKEN_SECRET_KEY;
-  const properties = { ...env.CONTROLLER_PROPERTIES, ...JSON.parse(env.SECRET_PROPERTIES ?? "{}") };
+  const properties = {
+    ...(canPark(env) && CLOUDFLARE_DEFAULTS),
+    ...env.CONTROLLER_PROPERTIES,
+    ...JSON.parse(env.SECRET_PROPERTIES ?? "{}"),
+  };
   if (secret === undefined) return properties;
   return { ...properties, "delegation.token.secret.key": secret };
 }

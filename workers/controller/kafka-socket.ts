@@ -7,7 +7,7 @@ import { copyOf } from "../../src/base/byte-slab.ts";
 import { concatBytes } from "../../src/base/concat-bytes.ts";
 import type { VerifiedCredentials } from "../../src/controller/api/request-identity.ts";
 import type { ConnectionSource } from "../../src/controller/kafka/kafka-connection.ts";
-import { type ConnectionHeader, readStreamHeader } from "../bindings/stream-header.ts";
+import { type ConnectionHeader, END_REPORT, readStreamHeader } from "../bindings/stream-header.ts";
 import { firstBuffer, nextBuffer } from "../transport/read-buffer.ts";
 import type { Connection } from "./connections.ts";
 import { errorText } from "./log.ts";
@@ -45,10 +45,17 @@ export async function serveTcp(socket: Socket, handler: ConnectionHandler): Prom
   if (source === null) return socket.close().catch(() => undefined);
   const connection = new TcpConnection(socket);
   const connectionId = handler.opened(connection, source);
+  const isBehindFront = source.listener !== undefined;
+  let isEndedByClient = false;
   const readAll = async (): Promise<void> => {
     for (let buffer = firstBuffer(); ; ) {
       const { value, done } = await reader.read(buffer);
-      if (done || value === undefined) return;
+      if (done || value === undefined) {
+        isEndedByClient = !isBehindFront && !connection.isClosing;
+        return;
+      }
+      isEndedByClient = isBehindFront && isEndReport(value);
+      if (isEndedByClient) return;
       // Copied, because the buffer is reused and the node may keep the bytes.
       await handler.received(connectionId, copyOf(value));
       await connection.whenWritten();
@@ -59,11 +66,15 @@ export async function serveTcp(socket: Socket, handler: ConnectionHandler): Prom
     // The platform keeps a socket with a pending read or write open until this handler returns.
     await Promise.race([readAll(), connection.aborted.promise]);
   } catch {
-    // A reset or an abort is handled like an orderly close.
+    // A reset or an abort ends the connection too.
   } finally {
-    handler.closed(connectionId);
+    handler.closed(connectionId, isEndedByClient);
     connection.close("closed by the client");
   }
+}
+
+function isEndReport(bytes: Uint8Array): boolean {
+  return bytes.length === END_REPORT.length && bytes.every((byte, i) => byte === END_REPORT[i]);
 }
 
 /** Copies the bytes in both directions, with backpressure, until the controller closes or one side fails. */
@@ -128,6 +139,7 @@ function sourceOf(headers: Headers): ConnectionSource {
   const host = headers.get(HOST_HEADER);
   const credentials = headers.get(CREDENTIALS_HEADER);
   return {
+    isBridged: true,
     ...(host === null ? {} : { host }),
     ...(credentials === null ? {} : { credentials: readCredentials(credentials) }),
   };
@@ -173,6 +185,10 @@ class TcpConnection implements Connection {
 
   get unsentBytes(): number {
     return this.#unsentBytes;
+  }
+
+  get isClosing(): boolean {
+    return this.#isClosing;
   }
 
   write(bytes: Uint8Array): void {

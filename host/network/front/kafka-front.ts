@@ -5,6 +5,7 @@ import { createServer as createTlsServer } from "node:tls";
 import { RateLimit } from "../../../src/limits/rate-limit.ts";
 import { type ConnectionHeader, encodeHeader } from "../../../workers/bindings/stream-header.ts";
 import { Acceptor, type Front, type FrontOptions, TCP_OPTIONS } from "./acceptor.ts";
+import { EndReports } from "./end-reports.ts";
 import { forward } from "./forward.ts";
 import { watchForDialer } from "./unavailable-response.ts";
 import { connectToWorkerd } from "./workerd-socket.ts";
@@ -12,6 +13,8 @@ import { connectToWorkerd } from "./workerd-socket.ts";
 export interface KafkaFrontOptions extends FrontOptions {
   /** max.connection.creation.rate; no limit by default. */
   readonly acceptsPerSecond?: number;
+  /** quorate.broker.disconnect.grace.ms; 0 by default. */
+  readonly disconnectGraceMs?: number;
 }
 
 /**
@@ -20,11 +23,13 @@ export interface KafkaFrontOptions extends FrontOptions {
  */
 export function startKafkaFront(options: KafkaFrontOptions): Promise<Front> {
   const { listener, tls, socketPath, acceptsPerSecond = 0 } = options;
+  const ends = new EndReports(options.disconnectGraceMs ?? 0);
   const acceptor: Acceptor = new Acceptor(options, ({ socket, host, principal }) => {
     const workerd = connectToWorkerd(socketPath);
     workerd.write(encodeHeader({ listener, host, principal } satisfies ConnectionHeader));
     const { unreadTimeoutMs } = acceptor.limits;
     forward(socket, workerd, { closeUnanswered: watchForDialer(socket), unreadTimeoutMs });
+    ends.forwardEnd(socket, workerd);
     if (tls === null)
       socket.once("data", (bytes: Buffer) => acceptor.checkFirstBytes(socket, bytes));
   });
@@ -37,6 +42,7 @@ export function startKafkaFront(options: KafkaFrontOptions): Promise<Front> {
   }
   // A TCP server stands before the TLS server, so that the rate also delays the handshakes.
   const server = createServer({ ...TCP_OPTIONS, pauseOnConnect: true });
+  server.on("connection", (tcp) => ends.onAccepted(tcp));
   return acceptor.listen(server.on("connection", withinRate(acceptsPerSecond, accept)));
 }
 

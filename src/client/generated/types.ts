@@ -217,6 +217,7 @@ export interface ControllerFault {
     | "peer-refused"
     | "quorum-conflict"
     | "broker-ahead"
+    | "brokers-silent"
     | "disk-full"
     | "disk-read-only"
     | "disk-failed"

@@ -5,6 +5,12 @@ import { duration, type Severity } from "./words.ts";
 
 const BROKER_ACTIONS = {
   "session-expired": ["went silent and was fenced", "warning"],
+  "connections-closed": ["closed its connections and was fenced", "warning"],
+  "fencing-deferred": [
+    "closed its connections and left the partitions that others can lead",
+    "warning",
+  ],
+  "hold-ended": ["went silent with all others and was fenced after the hold", "warning"],
   "fencing-requested": ["was fenced at its own request", "info"],
   fenced: ["was fenced", "warning"],
   "shut-down": ["shut down and was fenced", "info"],
@@ -88,8 +94,11 @@ export function requestReason(cause: Cause | undefined): string | null {
   return `${cause.principal} sent ${cause.request ?? "a request"} over ${transport}`;
 }
 
-/** Why the session of a broker expired. */
-export function silenceReason(cause: Cause | undefined): string {
-  const silenceMs = cause?.since_contact_ms;
+/** Why the failure detector has removed a broker; null for other causes. */
+export function failureReason(cause: Cause | undefined): string | null {
+  if (cause?.reason === "connections-closed" || cause?.reason === "fencing-deferred")
+    return "it opened no new connection within the grace period, so its process had probably ended";
+  if (cause?.reason !== "session-expired" && cause?.reason !== "hold-ended") return null;
+  const silenceMs = cause.since_contact_ms;
   return `the controller received no heartbeat from it ${silenceMs === undefined ? "within the session timeout" : `for ${duration(silenceMs)}`}`;
 }

@@ -98,10 +98,12 @@ export class EventCollector {
   }
 }
 
+const FAILURE_FENCINGS = ["connections-closed", "session-expired", "hold-ended"];
+
 function isUnfinished({ summary, event }: Described): boolean {
   if (!summary.hasLastRecord || event.kind === "election") return true;
   return (
-    summary.cause?.reason === "session-expired" &&
+    FAILURE_FENCINGS.includes(summary.cause?.reason ?? "") &&
     brokerEventOf(undefined, summary.firstRecords) === null
   );
 }

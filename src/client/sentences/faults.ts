@@ -77,6 +77,12 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
     remedy:
       "To keep their metadata, stop the controllers and run `quorate recover` with the directory of such a broker as `--use`. To discard it, restart the brokers without `__cluster_metadata-0`. Read docs/operating/backup.md#brokers-with-newer-metadata first.",
   },
+  "brokers-silent": {
+    cause:
+      "All brokers have fallen silent together, so their fencing is on hold. They are listed as active, but may be down.",
+    remedy:
+      "Check the brokers, their bridges and their network link. The hold ends when they return, when one of them restarts, or after `quorate.broker.silence.hold.ms`.",
+  },
   "disk-full": {
     cause: "The disk is full.",
     remedy: "Free some space, but delete no file of the data folder. The controller then returns.",

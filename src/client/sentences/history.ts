@@ -5,9 +5,9 @@ import {
   type BrokerEvent,
   brokerEventOf,
   brokerIdOf,
+  failureReason,
   isUnrecorded,
   requestReason,
-  silenceReason,
 } from "./causes.ts";
 import { describeChange, fieldsText, itemOf } from "./changes.ts";
 import { brokerList, idList, type Severity } from "./words.ts";
@@ -185,7 +185,7 @@ function writtenReasons(entry: HistoryEntry, broker: BrokerEvent | null): Reason
       ? "an unclean election chose a replica outside the ISR, which can lose records"
       : null,
     broker?.text,
-    broker?.action === "session-expired" ? silenceReason(cause) : null,
+    failureReason(cause),
     PERIODIC_TASKS[cause?.reason ?? ""],
     operationReason(entry),
     requestReason(cause),

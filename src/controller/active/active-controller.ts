@@ -6,7 +6,9 @@
 import type { Prng } from "../../base/prng.ts";
 import type { Steps } from "../../base/steps.ts";
 import { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
+import { FailureDetector } from "../../state/brokers/failure-detector.ts";
 import { isMaintenanceChanging } from "../../state/brokers/maintenance-progress.ts";
+import type { BrokerState } from "../../state/model/metadata-view.ts";
 import { MutationQuotas } from "../../state/quotas/mutation-quota.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
 import { missingRegistrationRecords } from "../membership/own-registration.ts";
@@ -33,6 +35,8 @@ interface ActiveParts extends PipelineParts {
 
 /** Enough for the voters to fetch the first records of an epoch. */
 const NEW_MS = 1000;
+/** The interval of preferred elections while brokers return from a mass fencing. */
+const MASS_RETURN_BALANCE_MS = 500;
 
 export class ActiveController {
   readonly pipeline: CommitPipeline;
@@ -50,6 +54,7 @@ export class ActiveController {
     const { config } = settings;
     const pipeline = new CommitPipeline(parts);
     const sessions = new BrokerSessions(config.brokerSessionTimeoutMs);
+    const detector = new FailureDetector(config, sessions);
     const mutationQuotas = new MutationQuotas({
       windowNum: config.quotaWindowNum,
       windowSizeMs: config.quotaWindowSizeMs,
@@ -57,7 +62,7 @@ export class ActiveController {
     this.#parts = parts;
     this.#sinceMs = nowMs;
     this.pipeline = pipeline;
-    const own = { sessions, mutationQuotas, pipeline, voters: () => replica.voters() };
+    const own = { sessions, detector, mutationQuotas, pipeline, voters: () => replica.voters() };
     this.scope = { settings, metadata, clock, prng, budget, apachePeers, ...own };
     this.transfer = new LeadershipTransfer(parts);
     this.#brokers = new BrokerMonitor(this.scope, nowMs);
@@ -92,6 +97,11 @@ export class ActiveController {
     return nowMs - this.#sinceMs < NEW_MS;
   }
 
+  /** The brokers that stay unfenced beyond their sessions, because all have fallen silent together. */
+  get heldBrokers(): readonly BrokerState[] {
+    return this.#brokers.heldBrokers;
+  }
+
   /** Removes what has expired at the next deadline, instead of after the intervals of these tasks. */
   expireSoon(nowMs: number): void {
     this.#tasks.expireSoon(nowMs);
@@ -100,6 +110,8 @@ export class ActiveController {
   /** To be called after each event. */
   settle(nowMs: number): void {
     this.#logBrokerEvents();
+    if (this.scope.sessions.massReturnMs !== null)
+      this.#tasks.runBy("elect-preferred", nowMs + MASS_RETURN_BALANCE_MS);
     this.pipeline.settle(nowMs);
     this.transfer.settle(nowMs);
   }
@@ -135,8 +147,11 @@ export class ActiveController {
   }
 
   #logBrokerEvents(): void {
-    const { events } = this.#parts;
-    for (const { event, fields } of this.scope.sessions.events.take()) events.add(event, fields);
+    const { events, metrics } = this.#parts;
+    for (const { event, fields } of this.scope.sessions.events.take()) {
+      events.add(event, fields);
+      if (event === "broker-fenced") metrics.countFencing(String(fields.cause));
+    }
   }
 
   *#checkingAdministrator(): Steps<void> {

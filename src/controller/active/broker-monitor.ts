@@ -1,21 +1,31 @@
 /**
- * Watches the brokers for the active controller: fences those whose session has expired, and continues what one event has
+ * Watches the brokers for the active controller: fences those that the failure detector names, and continues what one event has
  * not finished, such as the removal of a broker from very many partitions.
  */
 
+import type { Steps } from "../../base/steps.ts";
 import { withCause } from "../../protocol/batch-cause.ts";
 import type { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
 import {
   type DepartureContext,
+  decideFenceGoneBroker,
   decideFenceStaleBroker,
   decideNextDeparture,
 } from "../../state/brokers/decide-broker-departure.ts";
+import { mayBeImbalanced } from "../../state/brokers/decide-leader-balance.ts";
+import type { BrokerDecision } from "../../state/brokers/session-change.ts";
 import type { Decision } from "../../state/model/decision.ts";
-import { FIRST_PARTITION } from "../../state/model/metadata-view.ts";
+import {
+  type BrokerState,
+  FIRST_PARTITION,
+  type MetadataView,
+} from "../../state/model/metadata-view.ts";
 import type { DecisionScope } from "./decision-scope.ts";
 
 /** Broker sessions are checked this often within one session timeout, as in Kafka. */
 const CHECKS_PER_SESSION = 8;
+/** How long after a mass fencing preferred leaders are elected without the usual interval. A broker may never return. */
+const MAX_MASS_RETURN_MS = 900_000;
 
 export class BrokerMonitor {
   readonly #scope: DecisionScope;
@@ -29,6 +39,8 @@ export class BrokerMonitor {
   #lastRunningMs = 0;
   /** The process was paused since the last check. */
   #wasPaused = false;
+  /** The brokers that were held at the last check. */
+  heldBrokers: readonly BrokerState[] = [];
 
   /** Gives every unfenced broker a full session. */
   constructor(scope: DecisionScope, nowMs: number) {
@@ -43,7 +55,8 @@ export class BrokerMonitor {
 
   nextDeadlineMs(): number {
     if (this.#isQueued) return Number.POSITIVE_INFINITY;
-    return this.#sessions.hasUnfinishedWork ? 0 : this.#nextCheckMs;
+    if (this.#sessions.hasUnfinishedWork) return 0;
+    return Math.min(this.#nextCheckMs, this.#scope.detector.nextDeadlineMs());
   }
 
   /** Passes the next step to `queue` if it is due. */
@@ -59,23 +72,42 @@ export class BrokerMonitor {
 
   /** One step at a time, so that heartbeats are handled in between. */
   #step(nowMs: number): void {
-    const { metadata, budget, pipeline } = this.#scope;
+    const { metadata, budget, pipeline, detector } = this.#scope;
     const view = metadata.view();
-    const isCheckDue = nowMs >= this.#nextCheckMs;
     this.#onRunning(nowMs);
-    if (this.#wasPaused) this.#sessions.activate(view.brokers(), nowMs);
+    if (this.#wasPaused) {
+      // A new session would refuse the next process of a held broker, and change the order of fencing.
+      const notHeld = view.brokers().filter((broker) => !detector.isHeld(broker, nowMs));
+      this.#sessions.activate(notHeld, nowMs);
+    }
     this.#wasPaused = false;
     const context = departureContext(this.#scope, nowMs);
-    const fencing = isCheckDue ? decideFenceStaleBroker(view, context) : null;
-    // Other sessions may have expired as well, so the next check follows at once.
-    if (isCheckDue && fencing === null) {
-      this.#nextCheckMs = nowMs + this.#sessionTimeoutMs / CHECKS_PER_SESSION;
-    }
+    const gone = detector.takeGoneBroker(view, nowMs);
+    const fencing = gone ? decideFenceGoneBroker(view, gone, context) : this.#check(view, context);
     const decision: Pick<Decision<null>, "records" | "cause"> | null =
       this.#sessions.apply(fencing ?? decideNextDeparture(view, context)) ??
       this.#sessions.leaderless.step(view, budget);
     if (decision === null) return;
     pipeline.append(withCause({ records: decision.records, atomic: false }, decision.cause));
+  }
+
+  /** Checks the sessions if that is due. As in Kafka, one broker is fenced after the other: their order decides the last ISR and ELR. */
+  #check(view: MetadataView, context: DepartureContext): BrokerDecision<null> | null {
+    const { detector } = this.#scope;
+    const { nowMs } = context;
+    if (nowMs < this.#nextCheckMs || this.#sessions.departures.hasExpiry) return null;
+    detector.observeSilence(view, nowMs);
+    const fencing = decideFenceStaleBroker(view, context, (one) =>
+      detector.expiryCause(one, nowMs),
+    );
+    // Other sessions may have expired as well, so the next check follows at once.
+    if (fencing !== null) return fencing;
+    this.#nextCheckMs = nowMs + this.#sessionTimeoutMs / CHECKS_PER_SESSION;
+    this.heldBrokers = view.brokers().filter((broker) => detector.isHeld(broker, nowMs));
+    const returnMs = this.#sessions.massReturnMs;
+    if (returnMs !== null && (nowMs - returnMs > MAX_MASS_RETURN_MS || !mayBeImbalanced(view)))
+      this.#sessions.massReturnMs = null;
+    return null;
   }
 
   /**
@@ -86,6 +118,30 @@ export class BrokerMonitor {
     const expectedMs = Math.max(this.#nextCheckMs, this.#lastRunningMs);
     if (nowMs - expectedMs > this.#sessionTimeoutMs / 4) this.#wasPaused = true;
     this.#lastRunningMs = nowMs;
+  }
+}
+
+/**
+ * Fences the held brokers in the order of their last heartbeats, and then calls `register`. Kafka would have fenced them long before
+ * that registration, whose effect on the ISR and the ELR depends on it (KIP-966).
+ */
+export function* afterEndingHold<T>(
+  scope: DecisionScope,
+  nowMs: number,
+  register: () => T,
+): Steps<T> {
+  const { detector, sessions, metadata, pipeline } = scope;
+  detector.release(nowMs);
+  for (;;) {
+    const view = metadata.view();
+    const context = departureContext(scope, nowMs);
+    const decision = sessions.apply(
+      decideNextDeparture(view, context) ??
+        decideFenceStaleBroker(view, context, (one) => detector.expiryCause(one, nowMs)),
+    );
+    if (decision === null) return register();
+    pipeline.append(withCause({ records: decision.records, atomic: false }, decision.cause));
+    yield;
   }
 }
 

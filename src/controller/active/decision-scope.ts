@@ -4,6 +4,7 @@ import type { Prng } from "../../base/prng.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";
 import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
+import type { FailureDetector } from "../../state/brokers/failure-detector.ts";
 import type { MutationQuotas } from "../../state/quotas/mutation-quota.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
 import type { ApachePeers } from "../quorum/apache-peers.ts";
@@ -24,6 +25,7 @@ export interface DecisionScope {
   readonly voters: () => readonly Voter[];
   readonly apachePeers: Pick<ApachePeers, "isMixed" | "mixedMs" | "description">;
   readonly sessions: BrokerSessions;
+  readonly detector: FailureDetector;
   readonly mutationQuotas: MutationQuotas;
   /** For the earlier parts of a decision in parts. */
   readonly pipeline: Pick<CommitPipeline, "append">;

@@ -57,6 +57,13 @@ export class PeriodicTasks {
       if (scheduled.task.name === name) scheduled.dueMs = nowMs;
   }
 
+  /** Makes a task due at `dueMs` at the latest, if it is configured. */
+  runBy(name: TaskName, dueMs: number): void {
+    const scheduled = this.#scheduled.find(({ task }) => task.name === name);
+    if (scheduled !== undefined && Number.isFinite(scheduled.dueMs))
+      scheduled.dueMs = Math.min(scheduled.dueMs, dueMs);
+  }
+
   /** Passes each task that is due to `queue`. One step of a task runs at a time, so that other operations run in between. */
   queueDue(nowMs: number, queue: (run: Run) => void, append: (step: TaskStep) => void): void {
     for (const scheduled of this.#scheduled) {

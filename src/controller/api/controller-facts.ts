@@ -68,6 +68,8 @@ export interface MetadataFacts {
   readonly brokers: readonly BrokerFacts[];
   /** Null while a large cluster is being counted. */
   readonly counts: ClusterCounts | null;
+  /** See `FailureDetector.watchedCount`; 0 unless this controller is active. */
+  readonly watchedBrokers: number;
   /** The responses that are stored under idempotency keys. */
   readonly rememberedAnswers: number;
   /** Levels above 0, by name. */
@@ -88,6 +90,8 @@ export interface RuntimeFacts {
   readonly newActiveControllers: number;
   /** Leader changes by cause. */
   readonly leaderChanges: Readonly<Record<string, number>>;
+  /** Fenced brokers by cause. */
+  readonly fencings: Readonly<Record<string, number>>;
   readonly uncleanElections: number;
   readonly electionsFromElr: number;
   readonly appendedRecords: number;

@@ -35,6 +35,8 @@ export const FAULT_NAMES = [
   "quorum-conflict",
   /** This leader sends no records to brokers that have metadata which its log lacks. */
   "broker-ahead",
+  /** All brokers have fallen silent together, and this leader holds their fencing back. */
+  "brokers-silent",
   /** A write has failed because the disk is full. The host or the gateway reports this fault and the following ones. */
   "disk-full",
   /** A write has failed because the file system is read-only. */

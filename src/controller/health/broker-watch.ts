@@ -1,13 +1,17 @@
-/** Raises the fault `broker-ahead` while this leader withholds metadata from brokers. They stay unfenced, and so look healthy. */
+/** Raises the faults about brokers that stay unfenced, and so look healthy: those that get no metadata, and those that are held. */
 
 import type { ObserverGuard } from "../../raft/progress/observer-guard.ts";
 import type { Replica } from "../../raft/replica.ts";
+import type { FaultName } from "../api/faults.ts";
 import type { Faults } from "./faults.ts";
+
+type Brokers = readonly { readonly brokerId: number }[];
 
 interface BrokerWatchParts {
   readonly guard: ObserverGuard;
   readonly replica: Pick<Replica, "isLeader">;
   readonly faults: Faults;
+  readonly heldBrokers: () => Brokers;
 }
 
 const MAX_NAMED_BROKERS = 20;
@@ -21,19 +25,20 @@ export class BrokerWatch {
 
   /** To be called after each batch of events. A leader has periodic tasks, so this needs no deadline. */
   settle(nowMs: number): void {
-    const { guard, replica, faults } = this.#parts;
-    const brokers = replica.isLeader ? guard.brokersAhead(nowMs) : [];
+    const { guard, replica, heldBrokers } = this.#parts;
+    this.#report("broker-ahead", replica.isLeader ? guard.brokersAhead(nowMs) : [], nowMs);
+    this.#report("brokers-silent", heldBrokers(), nowMs);
+  }
+
+  #report(name: FaultName, brokers: Brokers, nowMs: number): void {
+    const { faults } = this.#parts;
     if (brokers.length === 0) {
-      faults.clear("broker-ahead", nowMs);
+      faults.clear(name, nowMs);
       return;
     }
     const ids = brokers.slice(0, MAX_NAMED_BROKERS).map(({ brokerId }) => brokerId);
     const list = ids.sort((a, b) => a - b).join(", ");
     const rest = brokers.length > ids.length ? " and others" : "";
-    faults.explain(
-      "broker-ahead",
-      `${ids.length === 1 ? "broker" : "brokers"} ${list}${rest}`,
-      nowMs,
-    );
+    faults.explain(name, `${ids.length === 1 ? "broker" : "brokers"} ${list}${rest}`, nowMs);
   }
 }

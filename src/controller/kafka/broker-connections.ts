@@ -1,4 +1,4 @@
-/** Recognizes the connections of registered brokers, which a limit on connections evicts last. */
+/** Recognizes the connections of registered brokers, which the failure detector watches and a limit on connections evicts last. */
 
 import { Operation } from "../../protocol/acl-vocabulary.ts";
 import { onCluster } from "../authorization/authorization.ts";
@@ -8,6 +8,7 @@ import type { DecodedRequest, FrameParts } from "./kafka-requests.ts";
 /** The fields in which the requests of brokers name their sender. */
 interface Sender {
   readonly brokerId?: number;
+  readonly brokerEpoch?: bigint;
   readonly replicaId?: number;
   readonly replicaState?: { readonly replicaId: number };
 }
@@ -22,10 +23,34 @@ export function isFromBroker(
   client: ConnectionClient,
 ): boolean {
   if (!leadership.isActive || body === null || api === "unregisterBroker") return false;
-  const { brokerId = -1, replicaId = -1, replicaState } = body as Sender;
-  const senderId = Math.max(brokerId, replicaId, replicaState?.replicaId ?? -1);
+  const senderId = senderIdOf(body);
   const isNamed = senderId >= 0 && metadata.view().broker(senderId) !== null;
   if (!isNamed && api !== "envelope") return false;
   const caller = callers.ofConnection(client, { request: "", clientId: "" });
   return caller.authorize(onCluster(Operation.CLUSTER_ACTION), { quiet: true });
+}
+
+/** Shows a request to the failure detector. A client without CLUSTER_ACTION never counts as a broker. */
+export function observeContact(
+  parts: FrameParts,
+  request: DecodedRequest,
+  client: ConnectionClient,
+  connectionId: number,
+): void {
+  const { api, body } = request;
+  const contacts = parts.leadership.active?.scope.detector.contacts;
+  if (contacts === undefined || body === null || api === "apiVersions") return;
+  contacts.onIdentified(connectionId);
+  const isFetch = api === "fetch" || api === "fetchSnapshot";
+  if ((!isFetch && api !== "brokerHeartbeat") || !isFromBroker(parts, request, client)) return;
+  const brokerId = senderIdOf(body);
+  const epoch = Number((body as Sender).brokerEpoch);
+  if (isFetch) contacts.onFetch(connectionId, brokerId, parts.scheduler.nowMs);
+  else if (parts.metadata.view().broker(brokerId)?.epoch === epoch)
+    contacts.onHeartbeat(connectionId, brokerId, epoch);
+}
+
+/** -1 for a request that names no sender. */
+function senderIdOf({ brokerId = -1, replicaId = -1, replicaState }: Sender): number {
+  return Math.max(brokerId, replicaId, replicaState?.replicaId ?? -1);
 }

@@ -45,6 +45,8 @@ export interface ConnectionSource {
   readonly listener?: string | undefined;
   /** The mapped subject of the verified client certificate, such as "User:CN=a"; absent without one. */
   readonly certificatePrincipal?: string | undefined;
+  /** True for a WebSocket. */
+  readonly isBridged?: boolean | undefined;
 }
 
 type Listeners = ControllerConfig["listenerSecurity"];
@@ -73,6 +75,7 @@ interface KafkaConnectionOptions {
   readonly connectionId: number;
   readonly openedMs: number;
   readonly maxRequestBytes: number;
+  readonly isBridged?: boolean | undefined;
   readonly client: ConnectionClient;
   readonly credentials: VerifiedCredentials | null;
 }
@@ -80,6 +83,7 @@ interface KafkaConnectionOptions {
 export class KafkaConnection {
   readonly connectionId: number;
   readonly openedMs: number;
+  readonly isBridged: boolean;
   /** Changes when SASL is complete. */
   client: ConnectionClient;
   /** The access token with which the client has authenticated, or null. */
@@ -102,6 +106,7 @@ export class KafkaConnection {
     this.connectionId = options.connectionId;
     this.openedMs = options.openedMs;
     this.lastRequestMs = options.openedMs;
+    this.isBridged = options.isBridged === true;
     this.client = options.client;
     this.credentials = options.credentials;
     this.rank = initialRank(options.client);

@@ -7,7 +7,7 @@ import { ConnectionRank } from "../../limits/connection-limit.ts";
 import { APIS, type ApiName } from "../../protocol/apis.ts";
 import type { SendOrder } from "../../raft/raft-outbox.ts";
 import type { TokenOwner } from "../authorization/callers.ts";
-import { isFromBroker } from "./broker-connections.ts";
+import { isFromBroker, observeContact } from "./broker-connections.ts";
 import { connectionToken, TOKEN_INVALID } from "./connection-tokens.ts";
 import { pipeliningCost } from "./handlers/request-scheduling.ts";
 import type { KafkaConnection, ResponseSlot, UndecodedRequest } from "./kafka-connection.ts";
@@ -123,6 +123,8 @@ export class RequestReceiver {
     if (slot.bytes === null) slot.responder = responder;
     if (connection.rank < ConnectionRank.BROKER && isFromBroker(parts, request, sender))
       onBroker(connection);
+    if (!connection.isClosed && connection.rank < ConnectionRank.VOTER)
+      observeContact(parts, request, sender, connection.connectionId);
     return request.api;
   }
 

@@ -32,6 +32,10 @@ export interface ControllerConfig {
   /** The controller listeners by name. Empty on hosts without such listeners. */
   readonly listenerSecurity: ReadonlyMap<string, ListenerSecurity>;
   readonly brokerSessionTimeoutMs: number;
+  /** quorate.broker.disconnect.grace.ms; 0 when no broker is fenced before the end of its session. */
+  readonly brokerDisconnectGraceMs: number;
+  /** quorate.broker.silence.hold.ms; 0 when there is no hold. */
+  readonly brokerSilenceHoldMs: number;
   readonly numPartitions: number;
   readonly defaultReplicationFactor: number;
   readonly deleteTopicEnable: boolean;
@@ -147,6 +151,8 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
     autoJoinEnable:
       properties.has("controller.listener.names") && flag("controller.quorum.auto.join.enable"),
     brokerSessionTimeoutMs: integer("broker.session.timeout.ms"),
+    brokerDisconnectGraceMs: integer("quorate.broker.disconnect.grace.ms"),
+    brokerSilenceHoldMs: integer("quorate.broker.silence.hold.ms"),
     numPartitions: integer("num.partitions"),
     defaultReplicationFactor: integer("default.replication.factor"),
     deleteTopicEnable: flag("delete.topic.enable"),

@@ -7,6 +7,7 @@ import { LatencyHistogram } from "../../base/latency-histogram.ts";
 import { newLimitCounts } from "../../limits/limit-counts.ts";
 import type { ApiName } from "../../protocol/apis.ts";
 import type { Replica } from "../../raft/replica.ts";
+import { FENCING_CAUSES } from "../../state/brokers/broker-departures.ts";
 import type { ApiRequest } from "../api/api.ts";
 import { SampledStat } from "./sampled-stat.ts";
 
@@ -30,6 +31,7 @@ export class ControllerMetrics {
   appendedRecords = 0;
   fetchedRecords = 0;
   readonly exceededLimits = newLimitCounts();
+  readonly fencings = new Map<string, number>(FENCING_CAUSES.map((cause) => [cause, 0]));
   readonly apiCalls = new Map<ApiKind, number>();
   readonly requests = new Map<ApiName, number>();
   readonly commitLatencies = new LatencyHistogram();
@@ -52,6 +54,10 @@ export class ControllerMetrics {
 
   countApiCall(kind: ApiKind): void {
     this.apiCalls.set(kind, (this.apiCalls.get(kind) ?? 0) + 1);
+  }
+
+  countFencing(cause: string): void {
+    this.fencings.set(cause, (this.fencings.get(cause) ?? 0) + 1);
   }
 
   countRequest(api: ApiName): void {

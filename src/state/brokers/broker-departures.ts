@@ -20,8 +20,17 @@ import type { Removal, RemovalPosition } from "../partitions/broker-removal.ts";
  */
 type Purpose = "fence" | "shut-down" | "register" | "unregister" | "lose-dirs";
 
-/** Why a broker is fenced. */
-export type FencingCause = "session-expired" | "requested" | "shut-down";
+/** Why a broker is fenced. The broker itself asks for the last two. */
+export const FENCING_CAUSES = [
+  "connections-closed",
+  "session-expired",
+  "hold-ended",
+  "requested",
+  "shut-down",
+] as const;
+
+export type FencingCause = (typeof FENCING_CAUSES)[number];
+export type ExpiryCause = Extract<FencingCause, "session-expired" | "hold-ended">;
 
 export interface Departure {
   readonly brokerId: number;
@@ -30,6 +39,8 @@ export interface Departure {
   readonly removal: Removal;
   /** Only for `fence`. */
   readonly cause?: FencingCause;
+  /** The removal has left out a partition that only this broker can lead, so no fencing follows. */
+  readonly hasSpared?: boolean;
   /** Where the removal continues; null when it is complete. */
   readonly next: RemovalPosition | null;
 }
@@ -44,10 +55,16 @@ const REASONS: Readonly<Record<Exclude<Purpose, "fence">, string>> = {
 /** The cause of each batch of a removal. The record about the broker itself is in only one of them. */
 export function departureCause(
   brokerId: number,
-  { purpose, cause = "requested" }: Pick<Departure, "purpose" | "cause">,
+  { purpose, cause = "requested", hasSpared }: Pick<Departure, "purpose" | "cause" | "hasSpared">,
 ): BatchCause {
   if (purpose !== "fence") return { reason: REASONS[purpose], brokerId };
+  if (hasSpared === true) return { reason: "fencing-deferred", brokerId };
   return { reason: cause === "requested" ? "fencing-requested" : cause, brokerId };
+}
+
+/** False for a fencing by the failure detector, which the next heartbeat cancels. */
+export function isRequestedFencing({ cause = "requested" }: Departure): boolean {
+  return cause === "requested" || cause === "shut-down";
 }
 
 const NONE: readonly Departure[] = [];
@@ -62,6 +79,13 @@ export class BrokerDepartures implements Departures {
   /** True when a removal is not complete. */
   get hasWork(): boolean {
     return this.#departures.some(isUnfinished);
+  }
+
+  /** True while a broker with an expired session is being removed. */
+  get hasExpiry(): boolean {
+    return this.#departures.some(
+      ({ cause }) => cause === "session-expired" || cause === "hold-ended",
+    );
   }
 
   add(departure: Departure): void {

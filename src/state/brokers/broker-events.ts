@@ -5,7 +5,7 @@ import { type BrokerState, NO_LEADER } from "../model/metadata-view.ts";
 import type { FencingCause } from "./broker-departures.ts";
 
 interface BrokerEvent {
-  readonly event: "broker-fenced" | "broker-unfenced";
+  readonly event: "broker-fenced" | "broker-unfenced" | "broker-disconnected";
   readonly fields: Readonly<Record<string, string | number>>;
 }
 
@@ -36,6 +36,11 @@ export class BrokerEvents {
       fields: { brokerId, epoch, cause, sinceContactMs, ...changes },
     });
     this.resetCounts(brokerId);
+  }
+
+  /** The broker has no connections, but keeps its session for this reason. */
+  onDisconnected({ brokerId, epoch }: BrokerState, reason: string): void {
+    this.#events.push({ event: "broker-disconnected", fields: { brokerId, epoch, reason } });
   }
 
   onUnfenced({ brokerId, epoch }: BrokerState): void {

@@ -14,6 +14,8 @@ import type { BrokerChanges, SessionChange } from "./session-change.ts";
 interface Session {
   readonly epoch: number;
   lastContactMs: number;
+  /** The failure detector has concluded that the process has ended. A heartbeat disproves that. */
+  isGone: boolean;
   /** The offset of the last record that the broker has applied, from its heartbeats; -1 before the first one. */
   metadataOffset: number;
   /** The broker has requested a controlled shutdown and has not registered again since. */
@@ -28,12 +30,16 @@ export interface ReadonlyBrokerSessions
     BrokerSessions,
     | "controlledShutdownOffset"
     | "hasValidSession"
+    | "isGone"
     | "isShuttingDown"
     | "lowestActiveOffset"
     | "sinceContactMs"
     | "staleBrokers"
   > {
-  readonly departures: Pick<BrokerDepartures, "find" | "isDirectoryDeparting" | "nextUnfinished">;
+  readonly departures: Pick<
+    BrokerDepartures,
+    "find" | "isBrokerDeparting" | "isDirectoryDeparting" | "nextUnfinished"
+  >;
 }
 
 export class BrokerSessions {
@@ -43,6 +49,8 @@ export class BrokerSessions {
   /** The leaderless partitions that still need an election, because a broker has become active. */
   readonly leaderless = new LeaderlessSearch();
   readonly events = new BrokerEvents();
+  /** When a broker has last returned from a mass fencing; null once the preferred leaders are no longer awaited. */
+  massReturnMs: number | null = null;
 
   /** `timeoutMs` is Kafka's broker.session.timeout.ms. */
   constructor(timeoutMs: number) {
@@ -94,6 +102,18 @@ export class BrokerSessions {
     // A heartbeat that arrived before this controller became active does not shorten the session.
     session.lastContactMs = Math.max(session.lastContactMs, nowMs);
     session.metadataOffset = metadataOffset;
+    session.isGone = false;
+  }
+
+  /** The process of this incarnation has ended, so its session no longer keeps the next one from registering. */
+  onGone({ brokerId, epoch }: BrokerState): void {
+    const session = this.#sessions.get(brokerId);
+    if (session?.epoch === epoch) session.isGone = true;
+  }
+
+  isGone({ brokerId, epoch }: BrokerState): boolean {
+    const session = this.#sessions.get(brokerId);
+    return session?.epoch === epoch && session.isGone;
   }
 
   /** True when this incarnation is in a controlled shutdown. Without a session the registration decides. */
@@ -175,7 +195,7 @@ export class BrokerSessions {
   staleBrokers(brokers: readonly BrokerState[], nowMs: number): readonly BrokerState[] {
     return brokers
       .filter(({ brokerId, epoch }) => !this.hasValidSession(brokerId, epoch, nowMs))
-      .sort((a, b) => this.#lastContactMs(a) - this.#lastContactMs(b));
+      .sort((a, b) => this.lastContactMs(a) - this.lastContactMs(b));
   }
 
   #change(change: SessionChange): void {
@@ -195,6 +215,14 @@ export class BrokerSessions {
       case "unfenced":
         this.leaderless.restart(change.electFrom);
         this.events.onUnfenced(change.broker);
+        break;
+      case "mass-return":
+        this.massReturnMs = change.nowMs;
+        break;
+      case "fencing-deferred":
+        this.events.onDisconnected(change.broker, "last-in-sync");
+        // Other decisions have not elected the broker during its removal.
+        this.leaderless.restart(FIRST_PARTITION);
         break;
       case "shutdown-started":
         this.startControlledShutdown(change.broker, change.nowMs);
@@ -227,7 +255,8 @@ export class BrokerSessions {
     }
   }
 
-  #lastContactMs({ brokerId, epoch }: BrokerState): number {
+  /** When the session was last renewed; -Infinity without a session. */
+  lastContactMs({ brokerId, epoch }: BrokerState): number {
     const session = this.#sessions.get(brokerId);
     return session?.epoch === epoch ? session.lastContactMs : Number.NEGATIVE_INFINITY;
   }
@@ -238,6 +267,7 @@ export class BrokerSessions {
       session = {
         epoch,
         lastContactMs: nowMs,
+        isGone: false,
         metadataOffset: -1,
         isShuttingDown: false,
         controlledShutdownOffset: null,

@@ -1,4 +1,4 @@
-/** Fences brokers whose session has expired, and continues removals that one event has not finished. */
+/** Fences brokers that have failed, and continues removals that one event has not finished. */
 
 import type { Uuid } from "../../base/uuid.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";
@@ -6,7 +6,7 @@ import { sinceContact } from "../../protocol/batch-cause.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import type { BrokerState, MetadataView } from "../model/metadata-view.ts";
 import { REMOVAL_START, removalStep } from "../partitions/broker-removal.ts";
-import { type Departure, departureCause } from "./broker-departures.ts";
+import { type Departure, departureCause, type ExpiryCause } from "./broker-departures.ts";
 import type { ReadonlyBrokerSessions } from "./broker-sessions.ts";
 import { FENCE } from "./broker-writer.ts";
 import type { BrokerDecision, SessionChange } from "./session-change.ts";
@@ -59,22 +59,43 @@ export function beginDeparture(
   return { records, isComplete: next === null };
 }
 
-/** Fences the broker with the oldest expired session; null when no session has expired. */
+/**
+ * Begins to fence a broker whose process is gone; null if it is being removed already. If a partition has no other leader, the
+ * broker leaves only its other partitions, and is fenced at the end of its session.
+ */
+export function decideFenceGoneBroker(
+  view: MetadataView,
+  { brokerId, epoch }: BrokerState,
+  context: DepartureContext,
+): BrokerDecision<null> | null {
+  if (context.sessions.departures.isBrokerDeparting(brokerId)) return null;
+  return decideDepartureStep(view, context, {
+    brokerId,
+    epoch,
+    purpose: "fence",
+    cause: "connections-closed",
+    removal: { kind: "replaceable" },
+    next: REMOVAL_START,
+  });
+}
+
+/** Fences the broker with the oldest expired session; null when there is none. `causeOf` returns null for a broker that is held. */
 export function decideFenceStaleBroker(
   view: MetadataView,
   context: DepartureContext,
+  causeOf: (broker: BrokerState) => ExpiryCause | null = () => "session-expired",
 ): BrokerDecision<null> | null {
   const { sessions, nowMs } = context;
   const { departures } = sessions;
-  const unfenced = view.brokers().filter(({ fenced }) => !fenced);
+  const unfenced = view.brokers().filter((one) => !one.fenced && causeOf(one) !== null);
   const broker = sessions.staleBrokers(unfenced, nowMs).find(({ brokerId }) => {
     const isReplaced = (departures.find(brokerId, "register")?.next ?? null) !== null;
     return !isReplaced && departures.find(brokerId, "fence") === null;
   });
-  if (broker === undefined) return null;
+  const cause = broker && causeOf(broker);
+  if (!broker || !cause) return null;
   const draft = newDraft(context);
   const { sessionChanges } = draft;
-  const cause = "session-expired";
   const removal = { kind: "inactive" } as const;
   const replaced = departures.find(broker.brokerId, "register");
   if (replaced !== null) sessionChanges.push({ kind: "departure-removed", departure: replaced });
@@ -98,9 +119,16 @@ export function decideNextDeparture(
   view: MetadataView,
   context: DepartureContext,
 ): BrokerDecision<null> | null {
-  const { sessions, budget } = context;
-  const departure = sessions.departures.nextUnfinished();
-  if (departure === null) return null;
+  const departure = context.sessions.departures.nextUnfinished();
+  return departure && decideDepartureStep(view, context, departure);
+}
+
+function decideDepartureStep(
+  view: MetadataView,
+  context: DepartureContext,
+  departure: Departure,
+): BrokerDecision<null> {
+  const { budget } = context;
   const draft = newDraft(context);
   const { sessionChanges } = draft;
   sessionChanges.push({ kind: "departure-removed", departure });
@@ -112,15 +140,17 @@ export function decideNextDeparture(
   if (!isCurrent || position === null) {
     return { records: [], sessionChanges, atomic: false, response: null };
   }
-  const { records, next } = removalStep(view, brokerId, removal, { position, budget });
+  const { records, next, hasSpared } = removalStep(view, brokerId, removal, { position, budget });
+  const continued = { ...departure, next, ...(hasSpared && { hasSpared }) };
   // The next incarnation ends a `register` departure with its registration. Adding it last gives the others their turn.
   if (next !== null || departure.purpose === "register") {
-    sessionChanges.push({ kind: "departure-added", departure: { ...departure, next } });
+    sessionChanges.push({ kind: "departure-added", departure: continued });
   }
-  if (removal.kind === "inactive") sessionChanges.push({ kind: "removal-step", brokerId, records });
+  if (removal.kind === "inactive" || removal.kind === "replaceable")
+    sessionChanges.push({ kind: "removal-step", brokerId, records });
   const isComplete = next === null && broker !== null;
-  const last = isComplete ? completed(departure, broker, records.length, draft) : [];
-  const cause = departureCause(brokerId, departure);
+  const last = isComplete ? completed(continued, broker, records.length, draft) : [];
+  const cause = departureCause(brokerId, continued);
   return { records: [...records, ...last], sessionChanges, atomic: false, response: null, cause };
 }
 
@@ -164,6 +194,10 @@ function completed(
   const { sessionChanges, nextOffset, nowMs } = draft;
   const { brokerId, epoch, purpose, removal, cause = "requested" } = departure;
   if (purpose === "register") return [];
+  if (departure.hasSpared === true) {
+    sessionChanges.push({ kind: "fencing-deferred", broker });
+    return [];
+  }
   if (purpose === "fence") return [fencing(broker, draft, cause)];
   if (removal.kind === "offline-dirs") {
     sessionChanges.push({ kind: "registration-changed", brokerId, epoch });

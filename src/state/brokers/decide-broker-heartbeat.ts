@@ -15,7 +15,7 @@ import {
 } from "../model/metadata-view.ts";
 import { mayLeadPartitions } from "../partitions/broker-removal.ts";
 import { leaderlessStep } from "../partitions/leaderless-elections.ts";
-import { departureCause } from "./broker-departures.ts";
+import { departureCause, isRequestedFencing } from "./broker-departures.ts";
 import type { ReadonlyBrokerSessions } from "./broker-sessions.ts";
 import { IN_CONTROLLED_SHUTDOWN, UNFENCE } from "./broker-writer.ts";
 import {
@@ -27,6 +27,7 @@ import {
   newDraft,
   registrationChange,
 } from "./decide-broker-departure.ts";
+import { isAfterMassFencing } from "./decide-leader-balance.ts";
 import { type BrokerDecision, refusal } from "./session-change.ts";
 
 type Request = RequestOf<"brokerHeartbeat">;
@@ -117,7 +118,7 @@ function transition(
   const current = currentState(broker, draft.sessions);
   const departure = draft.sessions.departures.find(broker.brokerId, "fence");
   if (departure !== null) {
-    if (departure.cause !== "session-expired") return { next: current, records: [] };
+    if (isRequestedFencing(departure)) return { next: current, records: [] };
     draft.sessionChanges.push({ kind: "fencing-cancelled", departure });
   }
   switch (current) {
@@ -147,11 +148,12 @@ function transition(
 function unfence(
   broker: BrokerState,
   view: MetadataView,
-  { sessionChanges, budget }: Draft,
+  { sessionChanges, budget, nowMs }: Draft,
 ): Transition {
   const limits = { from: FIRST_PARTITION, budget };
   const { records, next } = leaderlessStep(view, broker.brokerId, limits);
   sessionChanges.push({ kind: "unfenced", broker, electFrom: next });
+  if (isAfterMassFencing(view)) sessionChanges.push({ kind: "mass-return", nowMs });
   const unfencing = registrationChange(broker, "fenced", UNFENCE);
   return { next: "unfenced", records: [unfencing, ...records] };
 }

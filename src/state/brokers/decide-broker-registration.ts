@@ -30,7 +30,7 @@ export interface BrokerRegistrationContext extends DepartureContext {
 
 /**
  * Returns the broker's epoch. Error codes, in this order: INCONSISTENT_CLUSTER_ID, INVALID_REGISTRATION (a negative id, too large, or too many brokers),
- * DUPLICATE_BROKER_REGISTRATION (another incarnation has a valid session), BROKER_ID_NOT_REGISTERED (a broker on
+ * DUPLICATE_BROKER_REGISTRATION (another incarnation has a valid session, and is not known to be gone), BROKER_ID_NOT_REGISTERED (a broker on
  * ZooKeeper), INVALID_REGISTRATION, UNSUPPORTED_VERSION (a finalized level that the broker does not support).
  *
  * A previous incarnation with very many partitions is removed from them in several steps first. Until that is done the
@@ -62,6 +62,17 @@ export function decideBrokerRegistration(
   const records = [...changes, registration(request, view.metadataVersion(), current, epoch)];
   sessionChanges.push({ kind: "registered", brokerId: request.brokerId, epoch });
   return { records, sessionChanges, atomic: false, response: { brokerEpoch: BigInt(epoch) } };
+}
+
+/** True for a valid registration of a process that is not registered yet. */
+export function isNewIncarnation(
+  request: Request,
+  view: MetadataView,
+  context: BrokerRegistrationContext,
+): boolean {
+  const existing = view.broker(request.brokerId);
+  if (existing?.incarnationId === request.incarnationId) return false;
+  return registrationError(request, view, existing, context) === ErrorCode.NONE;
 }
 
 /** Removes the previous incarnation from its partitions, or finds out how far that is. */
@@ -103,6 +114,7 @@ function registrationError(
   if (
     existing !== null &&
     existing.incarnationId !== request.incarnationId &&
+    !sessions.isGone(existing) &&
     sessions.hasValidSession(existing.brokerId, existing.epoch, nowMs)
   ) {
     return ErrorCode.DUPLICATE_BROKER_REGISTRATION;

@@ -14,6 +14,10 @@ export type SessionChange =
   | ({ readonly kind: "heartbeat"; readonly metadataOffset: number } & BrokerAt)
   | ({ readonly kind: "fenced"; readonly cause: FencingCause } & BrokerAt)
   | ({ readonly kind: "shutdown-started" } & BrokerAt)
+  /** The broker is gone, but stays unfenced because a partition has no other leader. */
+  | { readonly kind: "fencing-deferred"; readonly broker: BrokerState }
+  /** A broker is unfenced while most brokers are fenced. */
+  | { readonly kind: "mass-return"; readonly nowMs: number }
   /** The active brokers must apply the log up to `offset` before the broker shuts down. */
   | ({ readonly kind: "leaderships-moved"; readonly offset: number } & BrokerAt)
   | {

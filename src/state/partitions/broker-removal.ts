@@ -14,18 +14,20 @@ import {
   type PartitionPosition,
   type PartitionState,
 } from "../model/metadata-view.ts";
+import { isActive, isDirectoryOnline } from "./leader-election.ts";
 import { partitionChange } from "./partition-change.ts";
 import { partitionStep } from "./partition-steps.ts";
 import { TopicRuleCache } from "./topic-rules.ts";
 
 /**
  * - `inactive`: the broker is fenced or shuts down. It leaves the ISRs, and other leaders are elected.
- * - `unregistered`: the same. It stays in ELRs, because it has not lost its data.
+ * - `replaceable`: the same, except for the partitions that no other member of the ISR can lead.
+ * - `unregistered`: like `inactive`. It stays in ELRs, because it has not lost its data.
  * - `unclean-shutdown`: the broker may have lost records, so it leaves the ELRs as well (KIP-966).
  * - `offline-dirs`: the broker leaves the ISRs of the replicas in these log directories (KIP-858).
  */
 export type Removal =
-  | { readonly kind: "inactive" | "unregistered" | "unclean-shutdown" }
+  | { readonly kind: "inactive" | "replaceable" | "unregistered" | "unclean-shutdown" }
   | { readonly kind: "offline-dirs"; readonly dirs: readonly Uuid[] };
 
 /** Where a removal continues. Some removals pass over the partitions more than once. */
@@ -40,6 +42,8 @@ interface RemovalStep {
   readonly records: readonly NewRecord[];
   /** Null when the removal is complete. */
   readonly next: RemovalPosition | null;
+  /** A `replaceable` removal has left out a partition in this step. */
+  readonly hasSpared: boolean;
 }
 
 /** Removes the broker from partitions until the budget is spent, from at least one. */
@@ -53,17 +57,28 @@ export function removalStep(
   const passes = passesOf(view, brokerId, removal);
   const records: NewRecord[] = [];
   let { from } = position;
+  let hasSpared = false;
   for (let pass = position.pass; pass < passes.length; pass++) {
-    if (pass > position.pass && budget.isSpent) return { records, next: { pass, from } };
+    if (pass > position.pass && budget.isSpent) return { records, next: { pass, from }, hasSpared };
     const matches = passes[pass];
     const step = partitionStep(view.partitionsOfBroker(brokerId, from), { budget }, (at) => {
-      return matches?.(at.partition) === true ? change.recordWithout(at) : null;
+      if (matches?.(at.partition) !== true) return null;
+      const isSpared =
+        removal.kind === "replaceable" && !hasOtherLeader(view, at.partition, brokerId);
+      hasSpared ||= isSpared;
+      return isSpared ? null : change.recordWithout(at);
     });
     records.push(...step.records);
-    if (step.next !== null) return { records, next: { pass, from: step.next } };
+    if (step.next !== null) return { records, next: { pass, from: step.next }, hasSpared };
     from = FIRST_PARTITION;
   }
-  return { records, next: null };
+  return { records, next: null, hasSpared };
+}
+
+function hasOtherLeader(view: MetadataView, partition: PartitionState, brokerId: number): boolean {
+  return partition.isr.some(
+    (id) => id !== brokerId && isActive(view, id) && isDirectoryOnline(view, partition, id),
+  );
 }
 
 /** The partitions that each pass changes. */
@@ -81,7 +96,7 @@ function passesOf(
   }
   const isInIsr = ({ isr }: PartitionState): boolean => isr.includes(brokerId);
   const isInElr = ({ elr }: PartitionState): boolean => elr.includes(brokerId);
-  if (removal.kind === "inactive") return [isInIsr];
+  if (removal.kind === "inactive" || removal.kind === "replaceable") return [isInIsr];
   // The second pass is needed unless no partition has an ELR. A long search yields the position that it has reached before
   // it finds a partition; the pass then runs as well, so that this check stays short.
   const [firstResult] = view.searchMarked("elr");

@@ -71,7 +71,9 @@ export async function startApacheControllers(folder: string): Promise<Controller
 
 /** Starts three Quorate controllers at 4.0-IV3. */
 export async function startQuorateControllers(): Promise<Controllers> {
-  const quorate = await Quorate.start({ release: "4.0", properties: CONTROLLER_PROPERTIES });
+  // Early fencing can split the records of a killed broker into two groups, whose order differs from Apache's.
+  const properties = { ...CONTROLLER_PROPERTIES, "quorate.broker.disconnect.grace.ms": "0" };
+  const quorate = await Quorate.start({ release: "4.0", properties });
   let nextOffset = 0;
   return {
     name: "quorate",

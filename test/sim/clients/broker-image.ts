@@ -39,6 +39,8 @@ export class BrokerImage {
   #link: KafkaLink | null = null;
   /** Grows when responses to older fetches must be ignored. */
   #generation = 0;
+  /** No fetch is sent before this time. */
+  silentUntilMs = 0;
 
   constructor(world: World, brokerId: number, version: number, directory: LeaderHint) {
     this.#world = world;
@@ -68,9 +70,9 @@ export class BrokerImage {
     this.#fetch(this.#generation);
   }
 
-  stop(): void {
+  stop(isEndedByClient: boolean): void {
     this.#generation += 1;
-    this.#link?.close();
+    this.#link?.close(isEndedByClient);
     this.#link = null;
   }
 
@@ -85,6 +87,10 @@ export class BrokerImage {
 
   #fetch(generation: number): void {
     if (generation !== this.#generation) return;
+    if (this.#world.scheduler.nowMs < this.silentUntilMs) {
+      this.#world.scheduler.at(this.silentUntilMs, () => this.#fetch(generation));
+      return;
+    }
     const target = this.#directory.current;
     if (this.#link === null || this.#link.isBroken || this.#link.controllerId !== target) {
       this.#link?.close();

@@ -88,6 +88,19 @@ export class Broker {
     });
   }
 
+  /** Like `pause`, but the broker does not fetch either. */
+  silence(forMs: number): void {
+    this.pause(forMs);
+    this.image.silentUntilMs = this.#pausedUntilMs;
+  }
+
+  /** Closes both connections as a crash would, and reconnects. */
+  closeConnections(): void {
+    this.image.stop(true);
+    this.#link?.close(true);
+    this.later(this.#incarnation, RETRY_MS, () => this.image.start());
+  }
+
   /** Ends the pause and runs the work that waited. */
   resume(): void {
     this.#pausedUntilMs = 0;
@@ -191,12 +204,14 @@ export class Broker {
   }
 
   #end(): void {
+    const { reportsCrashes = false } = this.#world.plan;
+    if (reportsCrashes) this.#world.checker.brokerEnded(this.id, this.epoch);
     this.isUp = false;
     this.#incarnation += 1;
     this.epoch = -1n;
     this.isFenced = true;
-    this.image.stop();
-    this.#link?.close();
+    this.image.stop(reportsCrashes);
+    this.#link?.close(reportsCrashes);
     this.#link = null;
   }
 }

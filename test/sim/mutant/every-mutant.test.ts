@@ -22,9 +22,13 @@ test("planted bugs have unique names", () => {
 
 test("every invariant has a planted bug that it must detect", () => {
   const named = new Set(everyMutant.flatMap(({ detectedBy }) => detectedBy ?? []));
-  // The simulated storage and the files in `damage/` and `parking/` check these rules themselves.
+  // The simulated storage and the files in `damage/`, `fencing/` and `parking/` check these rules themselves.
   const rules = [
     "reads-verified",
+    "crash-is-detected",
+    "no-partition-offline-early",
+    "silence-is-held",
+    "hold-ends",
     "progress-or-reason",
     "parks-only-when-idle",
     "parked-replies-are-current",

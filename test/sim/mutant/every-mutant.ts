@@ -1,5 +1,6 @@
 /** All planted bugs. */
 
+import { withFencingRules } from "../fencing/fencing-plan.ts";
 import { withParking } from "../parking/parking-plan.ts";
 import { withVoterChanges } from "../voters/voter-plan.ts";
 import { ADMINISTRATION_MUTANTS } from "./administration.ts";
@@ -7,6 +8,7 @@ import { ATTACK_MUTANTS } from "./attacks.ts";
 import { DAMAGE_MUTANTS } from "./damage.ts";
 import { DOUBLE_FAULT_MUTANTS } from "./double-faults.ts";
 import { ELECTION_MUTANTS } from "./elections.ts";
+import { FENCING_MUTANTS } from "./fencing.ts";
 import { IDEMPOTENCY_MUTANTS } from "./idempotency.ts";
 import { METADATA_MUTANTS } from "./metadata.ts";
 import type { Mutant } from "./mutant.ts";
@@ -22,6 +24,7 @@ export const everyMutant: readonly Mutant[] = [
   ...REPLICATION_MUTANTS,
   ...VOTER_MUTANTS.map((mutant) => ({ ...mutant, favour: withVoterChanges })),
   ...PARKING_MUTANTS.map((mutant) => ({ ...mutant, favour: withParking })),
+  ...FENCING_MUTANTS.map((mutant) => ({ ...mutant, favour: withFencingRules })),
   ...METADATA_MUTANTS,
   ...IDEMPOTENCY_MUTANTS.map((mutant) => ({ ...mutant, needsIdempotencyKeys: true })),
   ...WRITE_BEHIND_MUTANTS.map((mutant) => ({ ...mutant, needsWriteBehind: true })),

@@ -91,6 +91,10 @@ export class InvariantChecker {
     for (const invariant of this.#invariants) invariant.onHeartbeat?.(heartbeat);
   }
 
+  brokerEnded(brokerId: number, epoch: bigint): void {
+    for (const invariant of this.#invariants) invariant.onBrokerEnded?.(brokerId, epoch);
+  }
+
   leaving(brokerId: number): void {
     for (const invariant of this.#invariants) invariant.onControlledShutdown?.(brokerId);
   }

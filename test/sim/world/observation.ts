@@ -272,6 +272,8 @@ export interface Invariant {
   onWritesLost?(loss: LostWrites): void;
   /** A broker has requested a controlled shutdown. */
   onControlledShutdown?(brokerId: number): void;
+  /** The process of a broker has ended, and the hosts report its closed connections. */
+  onBrokerEnded?(brokerId: number, epoch: bigint): void;
   onHeartbeat?(heartbeat: ArrivedHeartbeat): void;
   /** A controller has made all its writes durable, before any output. */
   onDurable?(view: { readonly id: number; readonly epoch: number }): void;

@@ -3,6 +3,7 @@
  * stable.
  */
 
+import { runFencing } from "../fencing/fencing-phase.ts";
 import { runParking } from "../parking/parking-phase.ts";
 import type { World } from "./world.ts";
 
@@ -43,6 +44,7 @@ export function runRecovery(world: World): void {
   if (world.damage.restartUnscrubbed()) runUntilHealed(world);
   runUntil(world, SETTLED_WITHIN_MS + extraMs, () => isSettled(world), null);
   checkIdle(world);
+  runFencing(world);
   runParking(world);
   while (scheduler.events < plan.totalEvents) scheduler.step();
   runUntil(world, SETTLED_WITHIN_MS, () => isSettled(world), null);

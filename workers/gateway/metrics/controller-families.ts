@@ -324,6 +324,17 @@ const OURS: readonly ControllerFamily[] = [
     "Leader changes that this controller has seen since it started, by the cause for which it lost the previous leader.",
     ({ runtime }) => byLabel("cause", runtime.leaderChanges),
   ),
+  gauge(
+    "quorate_brokers_watched",
+    "Unfenced brokers whose crash the active controller would now detect before the end of their session.",
+    ({ metadata }) => metadata?.watchedBrokers ?? 0,
+  ),
+  counter(
+    "quorate_broker_fencings_total",
+    "Brokers that this controller has fenced since it started, by cause.",
+    // A controller of an earlier build does not report them.
+    ({ runtime }) => byLabel("cause", runtime.fencings ?? {}),
+  ),
   counter(
     "quorate_limit_exceeded_total",
     "Requests that this controller has refused and connections that it has closed since it started, by limit.",

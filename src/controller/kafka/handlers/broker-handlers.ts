@@ -1,14 +1,17 @@
 /** Handlers for the requests of brokers: registration, heartbeats, ISR changes, producer ids, log directories. */
 
 import { decideBrokerHeartbeat } from "../../../state/brokers/decide-broker-heartbeat.ts";
-import { decideBrokerRegistration } from "../../../state/brokers/decide-broker-registration.ts";
+import {
+  decideBrokerRegistration,
+  isNewIncarnation,
+} from "../../../state/brokers/decide-broker-registration.ts";
 import { decideAllocateProducerIds } from "../../../state/brokers/decide-producer-ids.ts";
 import { decideUnregisterBroker } from "../../../state/brokers/decide-unregister-broker.ts";
 import { comparisonUnits } from "../../../state/brokers/registration-size.ts";
 import { completionCause } from "../../../state/operations/operation.ts";
 import { decideAlterPartition } from "../../../state/partitions/decide-alter-partition.ts";
 import { decideAssignReplicasToDirs } from "../../../state/partitions/decide-assign-replicas-to-dirs.ts";
-import { departureContext } from "../../active/broker-monitor.ts";
+import { afterEndingHold, departureContext } from "../../active/broker-monitor.ts";
 import { divisibleMutation } from "./divisible-mutation.ts";
 import { type Handlers, inParts, mutation } from "./handler.ts";
 
@@ -20,8 +23,11 @@ export const BROKER_HANDLERS = {
   brokerRegistration: mutation((view, request, { nowMs }, scope) => {
     scope.budget.spend(comparisonUnits(view));
     const { clusterId } = scope.settings.document;
-    const context = { clusterId, ...departureContext(scope, nowMs) };
-    return scope.sessions.apply(decideBrokerRegistration(request, view, context));
+    const context = () => ({ clusterId, ...departureContext(scope, nowMs) });
+    const register = () =>
+      scope.sessions.apply(decideBrokerRegistration(request, scope.metadata.view(), context()));
+    const endsHold = scope.detector.isAllSilent(view) && isNewIncarnation(request, view, context());
+    return endsHold ? afterEndingHold(scope, nowMs, register) : register();
   }),
   // The session is renewed from now, not from the arrival: a broker sends no further heartbeat while this one waits.
   brokerHeartbeat: mutation((view, request, { nowMs }, scope) =>

@@ -8,6 +8,17 @@ export const CLUSTER_PROPERTIES = {
     min: 100,
     doc: "Time without a heartbeat after which a broker is fenced.",
   },
+  "quorate.broker.disconnect.grace.ms": {
+    byDefault: 500,
+    min: 0,
+    doc: "Time after which a broker that has closed its connections, and has opened no new one, is [fenced early](../operating/broker-failures.md#a-crashed-broker). With 0 it keeps its session, as in Kafka.",
+  },
+  "quorate.broker.silence.hold.ms": {
+    byDefault: 0,
+    min: 0,
+    note: "on Cloudflare: `900000`",
+    doc: "How long brokers stay unfenced beyond their sessions when [all of them have fallen silent together](../operating/broker-failures.md#all-brokers-silent). With 0 they are fenced as in Kafka.",
+  },
   "num.partitions": {
     byDefault: 1,
     min: 1,

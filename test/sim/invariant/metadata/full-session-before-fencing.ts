@@ -22,6 +22,8 @@ export class FullSessionBeforeFencing implements Invariant {
   #leader = { id: -1, instance: -1, epoch: -1, sinceMs: 0, latestMs: 0 };
   /** Brokers in a controlled shutdown. In which instance they started it is not tracked. */
   readonly #leaving = new Set<number>();
+  /** The incarnations that may be fenced early. */
+  readonly #ended = new Set<string>();
 
   onReplica({ id, instance, role, epoch, clockMs }: ReplicaView): void {
     if (role !== "leader" || epoch < this.#leader.epoch) return;
@@ -35,6 +37,10 @@ export class FullSessionBeforeFencing implements Invariant {
     this.#leader.latestMs = Math.max(this.#leader.latestMs, clockMs);
   }
 
+  onBrokerEnded(brokerId: number, epoch: bigint): void {
+    this.#ended.add(`${brokerId}/${epoch}`);
+  }
+
   onControlledShutdown(brokerId: number): void {
     this.#leaving.add(brokerId);
   }
@@ -42,6 +48,7 @@ export class FullSessionBeforeFencing implements Invariant {
   onCommitted({ epoch, records, baseOffset }: CommittedEntry): void {
     for (const { type, data } of records) {
       if (type !== "brokerRegistrationChange" || data.fenced !== FENCE) continue;
+      if (this.#ended.has(`${data.brokerId}/${data.brokerEpoch}`)) continue;
       const { id, epoch: leaderEpoch, sinceMs, latestMs } = this.#leader;
       if (this.#leaving.has(data.brokerId) || epoch !== leaderEpoch) continue;
       const activeMs = latestMs - sinceMs;

@@ -51,3 +51,11 @@ test("a fencing within a session after a heartbeat is reported", () => {
     "1/1 fences broker 101 at offset 0, 8999 ms after a heartbeat",
   ]);
 });
+
+test("only the incarnation whose process has ended may be fenced early", () => {
+  for (const atMs of [0, 2000, 4000]) heartbeat(atMs);
+  invariant.onBrokerEnded(101, 6n);
+  expect(() => fence(5000)).toThrow("1000 ms after a heartbeat");
+  invariant.onBrokerEnded(101, 7n);
+  fence(5000);
+});

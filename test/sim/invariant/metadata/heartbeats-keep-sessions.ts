@@ -30,6 +30,8 @@ export class HeartbeatsKeepSessions implements Invariant {
   /** The last heartbeat, by the same key. */
   readonly #lastMs = new Map<string, number>();
   readonly #leaving = new Set<number>();
+  /** The incarnations that may be fenced early. */
+  readonly #ended = new Set<string>();
 
   onReplica({ id, instance, role, epoch, log, quorumOffsetMs }: ReplicaView): void {
     if (role !== "leader") return;
@@ -38,6 +40,10 @@ export class HeartbeatsKeepSessions implements Invariant {
     const { endOffset } = log;
     if (endOffset !== leader.appends.at(-1)?.endOffset)
       leader.appends.push({ endOffset, quorumOffsetMs });
+  }
+
+  onBrokerEnded(brokerId: number, epoch: bigint): void {
+    this.#ended.add(`${brokerId}/${epoch}`);
   }
 
   onControlledShutdown(brokerId: number): void {
@@ -59,6 +65,7 @@ export class HeartbeatsKeepSessions implements Invariant {
   onCommitted({ epoch, records, baseOffset, timestampMs }: CommittedEntry): void {
     for (const { type, data } of records) {
       if (type !== "brokerRegistrationChange" || data.fenced !== FENCE) continue;
+      if (this.#ended.has(`${data.brokerId}/${data.brokerEpoch}`)) continue;
       const { brokerId, brokerEpoch } = data;
       if (this.#leaving.has(brokerId)) continue;
       const leader = this.#leaders.get(epoch);

@@ -1,0 +1,154 @@
+/** A cluster whose brokers send their heartbeats and their fetches on separate connections, as stock brokers do. */
+
+import { Cluster } from "../../../../harness/controller/cluster.ts";
+import type { ClusterOptions } from "../../../../harness/controller/cluster-options.ts";
+import type { Stream } from "../../../../harness/controller/stream.ts";
+import type { ConnectionSource } from "../../../../src/controller/kafka/kafka-connection.ts";
+import type { NodeEvent } from "../../../../src/controller/node-event.ts";
+import { ELR_FEATURE } from "../../../../src/state/features/features.ts";
+import { fetchFrom, heartbeat, registration } from "../kafka/requests.ts";
+
+type End = Omit<Extract<NodeEvent, { kind: "disconnected" }>, "kind" | "connectionId">;
+
+export const BY_CLIENT: End = { isEndedByClient: true };
+export const BROKER_IDS = [101, 102, 103];
+const CONTROLLER_ID = 1;
+const FETCH_MS = 500;
+
+export class WatchedBrokers {
+  readonly cluster: Cluster;
+  readonly admin: Stream;
+  /** The brokers that send requests while time passes. */
+  readonly running = new Set<number>();
+  readonly #source: ConnectionSource;
+  readonly #epochs = new Map<number, bigint>();
+  readonly #streams = new Map<number, { heartbeats: Stream; fetches: Stream }>();
+
+  /** Each broker is the preferred leader of one partition of `orders`. */
+  constructor(options: Partial<ClusterOptions> = {}, source: ConnectionSource = {}) {
+    this.cluster = new Cluster({ seed: 7, controllers: 1, ...options });
+    Object.assign(this.cluster.document.features, { [ELR_FEATURE]: 1 });
+    this.cluster.format();
+    this.#source = source;
+    this.admin = this.cluster.connect(CONTROLLER_ID);
+    for (const id of BROKER_IDS) {
+      this.register(id, "first");
+      this.connect(id);
+    }
+    this.pass(FETCH_MS);
+    this.createTopic("orders", [
+      [101, 102, 103],
+      [102, 103, 101],
+      [103, 101, 102],
+    ]);
+    this.pass(2500);
+  }
+
+  get parts() {
+    return this.cluster.parts(CONTROLLER_ID);
+  }
+
+  /** The fencings, and the reasons for which disconnected brokers have kept their sessions, as "<broker id> <cause>". */
+  get verdicts(): string[] {
+    return this.cluster.logged
+      .filter(({ event }) => event === "broker-fenced" || event === "broker-disconnected")
+      .map(({ fields }) => `${fields.brokerId} ${fields.cause ?? fields.reason}`);
+  }
+
+  createTopic(name: string, replicas: number[][]): void {
+    const assignments = replicas.map((brokerIds, partitionIndex) => ({
+      partitionIndex,
+      brokerIds,
+    }));
+    const configs = [{ name: "min.insync.replicas", value: "2" }];
+    const topic = { name, numPartitions: -1, replicationFactor: -1, assignments, configs };
+    this.admin.call("createTopics", { topics: [topic], timeoutMs: 5000 });
+  }
+
+  topic(name = "orders") {
+    const reply = this.cluster.api(CONTROLLER_ID, {
+      kind: "read",
+      sender: null,
+      read: { what: "topic", name },
+    });
+    if (reply.kind !== "result" || reply.result.what !== "topic") throw new Error(reply.kind);
+    return reply.result;
+  }
+
+  leaders(name?: string): number[] {
+    return this.topic(name).partitions.map(({ leader }) => leader);
+  }
+
+  /** Each leader of `orders` reports that all replicas are in sync. */
+  fillIsrs(): void {
+    const { topic, partitions } = this.topic();
+    for (const [partitionIndex, { leader, leaderEpoch, partitionEpoch }] of partitions.entries()) {
+      const partition = { partitionIndex, leaderEpoch, partitionEpoch, newIsr: BROKER_IDS };
+      const topics = [{ topicId: topic!.topicId, partitions: [partition] }];
+      this.admin.call(
+        "alterPartition",
+        { brokerId: leader, brokerEpoch: this.#epochs.get(leader)!, topics },
+        2,
+      );
+    }
+  }
+
+  /** Registers a process of the broker, and returns the error code. */
+  register(id: number, process = "second"): number {
+    const request = registration(this.cluster, id, `${process}-${id}`.padEnd(22, "A"));
+    const elr = { name: ELR_FEATURE, minSupportedVersion: 0, maxSupportedVersion: 1 };
+    const features = [...(request.features ?? []), elr];
+    const { errorCode, brokerEpoch } = this.admin.call("brokerRegistration", {
+      ...request,
+      features,
+    });
+    if (errorCode === 0) this.#epochs.set(id, brokerEpoch);
+    return errorCode;
+  }
+
+  open(id: number, source = this.#source): Stream {
+    return this.cluster.open(CONTROLLER_ID, { host: `10.0.0.${id}`, ...source });
+  }
+
+  /** Opens new connections. Earlier ones stay open. */
+  connect(id: number, source = this.#source): void {
+    this.#streams.set(id, { heartbeats: this.open(id, source), fetches: this.open(id, source) });
+    this.running.add(id);
+  }
+
+  /** With null the connection stays open. */
+  disconnect(id: number, heartbeatEnd: End | null = BY_CLIENT, fetchEnd = heartbeatEnd): void {
+    const { heartbeats, fetches } = this.#streams.get(id)!;
+    this.running.delete(id);
+    for (const [{ connectionId }, end] of [
+      [heartbeats, heartbeatEnd],
+      [fetches, fetchEnd],
+    ] as const) {
+      if (end) this.cluster.deliver(CONTROLLER_ID, { kind: "disconnected", connectionId, ...end });
+    }
+  }
+
+  sendHeartbeat(id: number, wantShutDown = false): void {
+    const request = {
+      ...heartbeat(id, this.#epochs.get(id)!),
+      currentMetadataOffset: 10_000n,
+      wantShutDown,
+    };
+    this.#streams.get(id)!.heartbeats.post("brokerHeartbeat", request);
+  }
+
+  fetch(id: number): void {
+    const request = fetchFrom(this.cluster, this.parts.log.endOffset, this.parts.replica.epoch, 0);
+    this.#streams.get(id)!.fetches.post("fetch", { ...request, replicaState: { replicaId: id } });
+  }
+
+  pass(ms: number): void {
+    for (let leftMs = ms; leftMs > 0; leftMs -= FETCH_MS) {
+      for (const id of this.running) {
+        this.sendHeartbeat(id);
+        this.fetch(id);
+      }
+      this.cluster.run(Math.min(leftMs, FETCH_MS));
+    }
+  }
+}
