@@ -26,6 +26,24 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Partitions without a leader can be neither written nor read. Their brokers are fenced or unregistered."
+      - alert: UnderMinIsr
+        expr: max without (controller_id) (quorate_under_min_isr_partitions) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "Partitions refuse producers with acks=all. quorate partition list --state under-min-isr shows which."
+      - alert: AtMinIsr
+        expr: max without (controller_id) (quorate_at_min_isr_partitions) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "Partitions refuse producers with acks=all if one more replica fails. quorate partition list --state at-min-isr shows which."
+      - alert: LongMaintenance
+        expr: max without (controller_id) (quorate_broker_maintenance) > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: "Broker {{ $labels.broker }} is still in maintenance, and can block other restarts. See docs/operating/rolling-restart.md#if-a-script-fails."
       - alert: CertificateExpiring
         expr: quorate_certificate_expiry_timestamp_seconds - time() < 7 * 86400
         for: 5m

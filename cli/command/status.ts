@@ -147,12 +147,14 @@ export async function readPastStatus(client: QuorateClient, moment: Moment): Pro
 }
 
 function countLines(counts: KafkaClusterCounts): string[] {
+  const { under_min_isr_partitions: under, at_min_isr_partitions: at } = counts;
   const brokers = counts.active_brokers + counts.shutting_down_brokers + counts.fenced_brokers;
   return [
     `Brokers             ${brokers}, ${counts.fenced_brokers} fenced`,
     `Topics              ${counts.topics}`,
     `Partitions          ${counts.partitions}, ${counts.under_replicated_partitions} under-replicated, ${counts.reassigning_partitions} reassigning`,
     `Offline partitions  ${counts.offline_partitions}`,
+    ...(under || at ? [`Min ISR             ${under} under, ${at} at`] : []),
   ];
 }
 

@@ -25,6 +25,7 @@ import {
   type Diagnostics,
   type Facts,
   Missing,
+  type PartitionFacts,
   type QuorumFacts,
 } from "./facts.ts";
 
@@ -61,6 +62,10 @@ export async function collectFacts(gateway: Gateway, sources: Sources): Promise<
   const { backupPath, maxBackupAgeMs } = sources;
   return {
     ...{ url, clusterId, quorum, diagnostics, sentMs, receivedMs, maxBackupAgeMs },
+    partitions:
+      quorum.stall === null
+        ? await readPartitions(client).catch(missingOf)
+        : new Missing("Only an active controller knows the current partitions."),
     certificates: {
       found: certificates.flatMap(({ found }) => found),
       controllerIds: certificates.flatMap(({ controllerIds }) => controllerIds),
@@ -109,14 +114,30 @@ async function readQuorum(client: QuorateClient, metrics: string): Promise<Quoru
   };
 }
 
+async function readPartitions(client: QuorateClient): Promise<PartitionFacts> {
+  const { value: counts } = await client.cluster.counts();
+  const brokers = await client.brokers.list().all();
+  if (new Set(brokers.map(({ rack }) => rack)).size < 2)
+    return { counts, brokers, rackViolations: 0 };
+  const rackViolations = await client.brokers
+    .countReplicas()
+    .then(({ value }) => value.rack_violations, missingOf);
+  return { counts, brokers, rackViolations };
+}
+
+/** Rethrows any other error than that of a request. */
+function missingOf(error: unknown): Missing {
+  if (!(error instanceof QuorateError)) throw error;
+  return new Missing(error.message);
+}
+
 async function readDiagnostics(client: QuorateClient): Promise<Diagnostics | Missing> {
   try {
     const { kind, metadata, cluster_id, ...diagnostics } = (await client.quorum.diagnostics())
       .value;
     return diagnostics;
   } catch (error) {
-    if (!(error instanceof QuorateError)) throw error;
-    return new Missing(error.message);
+    return missingOf(error);
   }
 }
 

@@ -1,6 +1,10 @@
 // What `quorate doctor` collects. The checks are pure functions of it.
 
-import type { KafkaQuorumDiagnostics } from "../../src/client/generated/types.ts";
+import type {
+  KafkaBroker,
+  KafkaClusterCounts,
+  KafkaQuorumDiagnostics,
+} from "../../src/client/generated/types.ts";
 
 export type Diagnostics = Omit<KafkaQuorumDiagnostics, "kind" | "metadata" | "cluster_id">;
 export type Probe = NonNullable<Diagnostics["voters"][number]["probe"]>;
@@ -48,10 +52,21 @@ export interface BackupFiles {
   readonly rejected: readonly string[];
 }
 
+export interface PartitionFacts {
+  readonly counts: Pick<
+    KafkaClusterCounts,
+    "partitions" | "offline_partitions" | "under_min_isr_partitions" | "at_min_isr_partitions"
+  >;
+  readonly brokers: readonly Pick<KafkaBroker, "broker_id" | "rack" | "maintenance">[];
+  /** 0 with fewer than two racks. */
+  readonly rackViolations: number | Missing;
+}
+
 export interface Facts {
   readonly url: string;
   readonly clusterId: string;
   readonly quorum: QuorumFacts;
+  readonly partitions: PartitionFacts | Missing;
   readonly diagnostics: Diagnostics | Missing;
   /** The clock of this machine before and after the request for `diagnostics`. */
   readonly sentMs: number;

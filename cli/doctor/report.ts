@@ -3,6 +3,7 @@
 import { checkIsolates, checkLocations, checkQuorum } from "./availability-checks.ts";
 import { type Diagnostics, type Facts, type MeasuredFacts, Missing } from "./facts.ts";
 import { type Finding, notChecked, type Outcome } from "./outcome.ts";
+import { checkPartitions, checkRacks } from "./partition-checks.ts";
 import { checkAccess, checkBackup, checkCertificates } from "./protection-checks.ts";
 import { checkClocks, checkFlush, checkRoundTrips } from "./timing-checks.ts";
 
@@ -16,6 +17,8 @@ const CHECKS = {
   certificates: measured(checkCertificates),
   backup: measured(checkBackup),
   access: measured(checkAccess),
+  partitions: checkPartitions,
+  racks: checkRacks,
 };
 
 export type CheckName = keyof typeof CHECKS;

@@ -50,6 +50,7 @@ quorate topic alter orders --partitions 12
 quorate topic alter orders --replication-factor 3 --execute --wait
 quorate topic delete orders
 quorate partition list --state under-replicated
+quorate partition list --broker 12 --state at-min-isr
 quorate config list --topic orders --all
 quorate config get retention.ms --topic orders
 quorate config set retention.ms=86400000 min.insync.replicas=2 --topic orders
@@ -60,6 +61,10 @@ quorate broker describe 11
 quorate broker decommission 13
 quorate broker decommission 13 14 --execute --wait
 quorate broker recommission 13
+quorate broker ok-to-stop 12
+quorate broker ok-to-stop --rack zone-a --wait --timeout 600
+quorate broker maintenance enable 12 --wait
+quorate broker maintenance disable 12 --wait
 quorate broker unregister 13
 quorate rebalance --execute --rate 100MiB
 quorate rebalance --save plan.json
@@ -130,6 +135,10 @@ quorate completion zsh >~/.zfunc/_quorate
   .trim()
   .split("\n");
 
+const NOT_OK_TO_STOP = {
+  2: "stopping is not safe yet",
+  3: "partitions have too few other replicas, so waiting does not help",
+};
 const PERMANENT = {
   78: "a restart cannot help, as with invalid properties or another cluster's data",
 };
@@ -154,6 +163,9 @@ export const OWN_STATUSES: Readonly<Record<string, Readonly<Record<number, strin
     3: "a check is critical",
     4: "no finding, but a check could not be made",
   },
+  "quorate broker ok-to-stop": NOT_OK_TO_STOP,
+  "quorate broker maintenance enable": NOT_OK_TO_STOP,
+  "quorate broker maintenance disable": { 2: "the maintenance has not ended within --timeout" },
   "quorate verify": { 2: "a controller is not known to be intact and equal" },
   "quorate migrate check": { 2: "there is a blocker" },
 };

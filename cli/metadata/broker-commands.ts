@@ -1,7 +1,7 @@
 // `quorate broker`: lists, describes and unregisters brokers.
 
 import type { Command } from "commander";
-import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import type { KafkaPartition, QuorateClient } from "../../src/client/quorate-client.ts";
 import { brokerState, counted, duration } from "../../src/client/sentences/words.ts";
 import { integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
@@ -9,16 +9,23 @@ import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
 import { changeOutput, type Output } from "../command/output.ts";
 import { brokerTable } from "../command/status.ts";
 import { addDecommissionCommands } from "../operations/decommission-commands.ts";
+import { addRestartCommands } from "./restart-commands.ts";
+
+/** The partitions that one sentence names. */
+const MAX_NAMED = 10;
 
 export function addBrokerCommands(program: Command): void {
-  const broker = program.command("broker").description("list, describe and unregister brokers");
+  const broker = program
+    .command("broker")
+    .description("list brokers, prepare their restart, and remove them");
   addClientCommand(broker, "list", "list the registered brokers").action(
     run(async (client) => brokerTable(await client.brokers.list().all())),
   );
-  addClientCommand(broker, "describe", "show the registration of a broker, and its last heartbeat")
+  addClientCommand(broker, "describe", "show the state, replicas and registration of a broker")
     .argument("<id>", "node id of the broker", integerOf)
     .action(run(describeBroker));
   addDecommissionCommands(broker);
+  addRestartCommands(broker);
   addClientCommand(broker, "unregister", "remove the registration of a broker that is gone")
     .argument("<id>", "node id of the broker", integerOf)
     .addOption(yesOption())
@@ -27,13 +34,19 @@ export function addBrokerCommands(program: Command): void {
 
 async function describeBroker(client: QuorateClient, id: number): Promise<Output> {
   const { value } = await client.brokers.get(id, { includeHeartbeatAge: true });
-  const { heartbeat_age_ms: ageMs = null } = value;
+  const { heartbeat_age_ms: ageMs = null, maintenance } = value;
+  const { brokers: counts } = (await client.brokers.countReplicas({ broker: id })).value;
   const lines = [
     `Broker          ${id}`,
     `State           ${brokerState(value)}`,
+    ...(maintenance ? [`Maintenance     ${maintenance.state}, for ${maintenance.holder}`] : []),
     `Last heartbeat  ${ageMs === null ? "no session" : `${duration(ageMs)} ago`}`,
     `Epoch           ${value.broker_epoch}`,
     `Rack            ${value.rack ?? "-"}`,
+    ...counts.flatMap((one) => [
+      `Replicas        ${one.replicas}, ${one.out_of_sync_replicas} out of sync`,
+      `Leaderships     ${one.leaders}; preferred leader of ${one.preferred_leaders}`,
+    ]),
     ...value.listeners.map(
       (one) => `Listener        ${one.name}://${one.host}:${one.port} (${one.security_protocol})`,
     ),
@@ -42,18 +55,56 @@ async function describeBroker(client: QuorateClient, id: number): Promise<Output
       (one) => `Supports        ${one.name} ${one.min_version} to ${one.max_version}`,
     ),
   ];
-  return { value, lines };
+  return { value: { ...value, ...counts[0] }, lines };
 }
 
 async function unregisterBroker(client: QuorateClient, id: number, options: ConfirmOptions) {
+  const partitions = await client.brokers.listPartitions(id).all();
+  const dependent = partitions.filter(({ leader_id, isr }) => leader_id === id && isr.length === 1);
   if (!options.yes) {
     const { value } = await client.brokers.get(id);
-    const replicas = counted((await client.brokers.listReplicas(id).all()).length, "replica");
-    await confirm(
-      options,
-      `This unregisters broker ${id}, which is ${brokerState(value)} and has ${replicas}. Replicas are not moved to other brokers.`,
-    );
+    const sentences = [
+      `This unregisters broker ${id}, which is ${brokerState(value)} and has ${counted(partitions.length, "replica")}. Replicas are not moved to other brokers.`,
+      ...partitionSentence(
+        "Partitions that go offline, because no other replica is in sync",
+        dependent,
+      ),
+      ...partitionSentence("Partitions that stay offline", partitions.filter(isOffline)),
+    ];
+    await confirm(options, sentences.join(" "));
   }
   await client.brokers.unregister(id);
-  return changeOutput(`Unregistered broker ${id}.`, { broker_id: id });
+  // A member of the ELR, or an unclean election, may have taken over. If the read fails, the change has still succeeded.
+  const offline = await client.partitions
+    .listByState("offline")
+    .all()
+    .then(
+      (all) => all.filter((one) => one.replica_ids.includes(id)),
+      () => [...dependent, ...partitions.filter(isOffline)],
+    );
+  const sentences = [
+    `Unregistered broker ${id}.`,
+    ...partitionSentence("Its partitions that are offline now", offline),
+  ];
+  return changeOutput(sentences.join(" "), {
+    broker_id: id,
+    offline_partitions: offline.map(({ topic_name, partition_id }) => ({
+      topic_name,
+      partition_id,
+    })),
+  });
+}
+
+function isOffline({ leader_id }: KafkaPartition): boolean {
+  return leader_id < 0;
+}
+
+/** No sentence for an empty list. */
+function partitionSentence(subject: string, partitions: readonly KafkaPartition[]): string[] {
+  if (partitions.length === 0) return [];
+  const names = partitions
+    .slice(0, MAX_NAMED)
+    .map((one) => `${one.topic_name}/${one.partition_id}`);
+  const rest = partitions.length > MAX_NAMED ? ` and ${partitions.length - MAX_NAMED} more` : "";
+  return [`${subject}: ${names.join(", ")}${rest}.`];
 }

@@ -19,7 +19,14 @@ interface CreateOptions {
   readonly dryRun?: boolean;
 }
 
-const STATES = ["offline", "under-replicated", "non-preferred-leader", "reassigning"];
+const STATES = [
+  "offline",
+  "under-min-isr",
+  "at-min-isr",
+  "under-replicated",
+  "non-preferred-leader",
+  "reassigning",
+];
 
 export function addTopicCommands(program: Command): void {
   const topic = program.command("topic").description("list, create, extend and delete topics");
@@ -63,8 +70,9 @@ export function addTopicCommands(program: Command): void {
     .addOption(yesOption())
     .action(run(deleteTopic));
   const partition = program.command("partition").description("find partitions that need attention");
-  addClientCommand(partition, "list", "list the partitions of all topics that are in a state")
+  addClientCommand(partition, "list", "list the partitions that are in a state, or on a broker")
     .addOption(new Option("--state <state>", "the state to list").choices(STATES))
+    .option("--broker <id>", "only partitions with a replica on this broker", integerOf)
     .action(run(listPartitions));
 }
 
@@ -98,10 +106,25 @@ async function describeTopic(client: QuorateClient, name: string): Promise<Outpu
   return { value: { ...topic, replication_factors: factors, partitions }, lines };
 }
 
-async function listPartitions(client: QuorateClient, { state }: { state?: string }) {
-  if (state === undefined) throw usageError(`--state is required. Allowed: ${STATES.join(", ")}.`);
+async function listPartitions(
+  client: QuorateClient,
+  { state, broker }: { state?: string; broker?: number },
+) {
+  if (state === undefined) {
+    if (broker === undefined)
+      throw usageError(`--state or --broker is required. States: ${STATES.join(", ")}.`);
+    const partitions = await client.brokers.listPartitions(broker).all();
+    return partitionTable(
+      partitions,
+      `Broker ${broker} has no replica of a topic that you may describe.`,
+    );
+  }
   const listed = client.partitions.listByState(state.replaceAll("-", "_") as ListedPartitionState);
-  return partitionTable(await listed.all(), `No partition has the state ${state}.`);
+  const partitions = (await listed.all()).filter(
+    (one) => broker === undefined || one.replica_ids.includes(broker),
+  );
+  const place = broker === undefined ? "" : ` on broker ${broker}`;
+  return partitionTable(partitions, `No partition${place} has the state ${state}.`);
 }
 
 function partitionTable(partitions: readonly KafkaPartition[], ifEmpty: string): Output {
@@ -114,6 +137,9 @@ function partitionTable(partitions: readonly KafkaPartition[], ifEmpty: string):
       REPLICAS: (one) => one.replica_ids.join(),
       ISR: (one) => one.isr.join() || "-",
       ELR: (one) => one.elr.join() || "-",
+      ...(partitions.some((one) => one.min_isr_state) && {
+        "MIN ISR": (one: KafkaPartition) => one.min_isr_state?.replace("_min_isr", "") ?? "-",
+      }),
     },
     ifEmpty,
   );

@@ -10,6 +10,18 @@ import { PartitionLink, State, type Tone } from "./text.tsx";
 export const PARTITION_STATES = [
   { state: "offline", title: "Offline", tone: "critical", none: "Every partition has a leader." },
   {
+    state: "under_min_isr",
+    title: "Under min ISR",
+    tone: "critical",
+    none: "No partition with a leader is under min ISR.",
+  },
+  {
+    state: "at_min_isr",
+    title: "At min ISR",
+    tone: "warning",
+    none: "No under-replicated partition is at min ISR.",
+  },
+  {
     state: "under_replicated",
     title: "Under-replicated",
     tone: "warning",
@@ -32,11 +44,13 @@ export const PARTITION_STATES = [
 export function healthOf(
   partition: Pick<
     KafkaPartition,
-    "leader_id" | "replica_ids" | "isr" | "adding_replicas" | "removing_replicas"
+    "leader_id" | "replica_ids" | "isr" | "min_isr_state" | "adding_replicas" | "removing_replicas"
   >,
 ): readonly [Tone, string] {
   const { leader_id: leader, replica_ids: replicas, isr } = partition;
   if (leader < 0) return ["critical", "offline"];
+  if (partition.min_isr_state === "under_min_isr") return ["critical", "under min ISR"];
+  if (partition.min_isr_state === "at_min_isr") return ["warning", "at min ISR"];
   if (partition.adding_replicas.length + partition.removing_replicas.length > 0)
     return ["info", "reassigning"];
   if (isr.length < replicas.length) return ["warning", "under-replicated"];

@@ -169,8 +169,11 @@ function nodeProblems(kind: string, nodes: readonly QuorumNode[]): string[] {
 /** States each problem by itself: that a broker is fenced does not prove that it has held the offline partitions. */
 function Health({ quorum, brokers, counts }: Cluster) {
   const { offline_partitions: offline, under_replicated_partitions: underReplicated } = counts;
+  const underMinIsr = counts.under_min_isr_partitions ?? 0;
   const problems = [
     offline > 0 && `${counted(offline, "partition has", "partitions have")} no leader.`,
+    underMinIsr > 0 &&
+      `${counted(underMinIsr, "partition is", "partitions are")} under min ISR: producers with acks=all fail.`,
     ...nodeProblems("Controller", controllerNodes(quorum)),
     ...nodeProblems("Broker", brokerNodes(quorum, brokers)),
     underReplicated > 0 &&
@@ -182,7 +185,7 @@ function Health({ quorum, brokers, counts }: Cluster) {
     quorum.live === null
       ? "All brokers and partitions are healthy at this offset."
       : "The cluster is healthy.";
-  const problemTone = offline > 0 ? "critical" : "warning";
+  const problemTone = offline + underMinIsr > 0 ? "critical" : "warning";
   return (
     <Verdict
       tone={problems === "" ? "good" : problemTone}
@@ -238,10 +241,10 @@ function Counts({ counts }: { counts: KafkaClusterCounts }) {
       {PARTITION_STATES.map(({ state, title, tone }) => {
         const count = counts[`${state}_partitions`];
         return (
-          <a key={state} href={href("/topics", { state })} class={count === 0 ? "zero" : tone}>
+          <a key={state} href={href("/topics", { state })} class={count ? tone : "zero"}>
             <b>
-              {grouped(count)}
-              {count > 0 && <Mark tone={tone} />}
+              {count === null ? "…" : grouped(count)}
+              {count !== null && count > 0 && <Mark tone={tone} />}
             </b>{" "}
             {title}
           </a>

@@ -73,7 +73,7 @@ export function TopicsScreen() {
         tabs={[
           [undefined, "All topics", totals?.topics],
           ...PARTITION_STATES.map(
-            ({ state, title }): Tab => [state, title, counts?.[`${state}_partitions`]],
+            ({ state, title }): Tab => [state, title, counts?.[`${state}_partitions`] ?? undefined],
           ),
         ]}
       />
@@ -173,6 +173,10 @@ function TopicList({
 function TopicHealth({ partitions }: { partitions: readonly KafkaPartition[] }) {
   const offline = partitions.filter((one) => one.leader_id < 0).length;
   if (offline > 0) return <State tone="critical">{offline} offline</State>;
+  const underMinIsr = partitions.filter((one) => one.min_isr_state === "under_min_isr").length;
+  if (underMinIsr > 0) return <State tone="critical">{underMinIsr} under min ISR</State>;
+  const atMinIsr = partitions.filter((one) => one.min_isr_state === "at_min_isr").length;
+  if (atMinIsr > 0) return <State tone="warning">{atMinIsr} at min ISR</State>;
   return partitions.length > 0 ? (
     <State tone="warning">{partitions.length} under-replicated</State>
   ) : (

@@ -12,7 +12,7 @@ import { api } from "./session.ts";
 /** The other reads of the screen go first, and a user who steps through time starts no full count. */
 const FULL_COUNT_DELAY_MS = 700;
 
-/** The totals are lower bounds if `is_partial` is set. */
+/** The totals are lower bounds if `is_partial` is set. The counts by min ISR are null if many ISRs are incomplete. */
 export async function quickCounts(read: Read): Promise<KafkaClusterCounts> {
   return (await api().cluster.counts({ ...read, allowPartial: true })).value;
 }
@@ -23,10 +23,9 @@ export async function withTotals<T extends { readonly counts: KafkaClusterCounts
   read: Read,
   show: (value: T) => void,
 ): Promise<T> {
-  if (!value.counts.is_partial) return value;
+  if (!value.counts.is_partial && value.counts.at_min_isr_partitions !== null) return value;
   show(value);
   await sleep(FULL_COUNT_DELAY_MS, read.signal);
   await whenActive(read.signal);
-  const { topics, partitions } = (await api().cluster.counts(read)).value;
-  return { ...value, counts: { ...value.counts, topics, partitions, is_partial: false } };
+  return { ...value, counts: (await api().cluster.counts(read)).value };
 }

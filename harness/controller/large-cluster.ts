@@ -8,7 +8,7 @@ import { Prng } from "../../src/base/prng.ts";
 import { randomUuid, type Uuid } from "../../src/base/uuid.ts";
 import { controllerTasks } from "../../src/controller/active/controller-tasks.ts";
 import type { TaskName } from "../../src/controller/active/periodic-tasks.ts";
-import type { ApiReply, MetadataRead } from "../../src/controller/api/api.ts";
+import type { ApiReply, ApiRequest, MetadataRead } from "../../src/controller/api/api.ts";
 import { createControllerNode, type OpenNode } from "../../src/controller/controller-node.ts";
 import type { ControllerParts } from "../../src/controller/controller-parts.ts";
 import type { NodeEvent } from "../../src/controller/node-event.ts";
@@ -205,8 +205,13 @@ export class LargeCluster {
 
   /** Makes a gateway read and advances the time until it has a reply. */
   read(read: MetadataRead): ApiReply {
+    return this.api({ kind: "read", sender: null, read });
+  }
+
+  /** The same for any call of the gateway. */
+  api(request: ApiRequest): ApiReply {
     this.#reply = null;
-    this.#handle({ kind: "api", callId: 2, request: { kind: "read", sender: null, read } });
+    this.#handle({ kind: "api", callId: 2, request });
     while (this.#reply === null) this.tick();
     return this.#reply;
   }

@@ -5,6 +5,7 @@ import type { BrokerSessions } from "../state/brokers/broker-sessions.ts";
 import { kraftVersionOf } from "../state/features/features.ts";
 import type { BrokerState } from "../state/model/metadata-view.ts";
 import { describeOperation, type OperationStatus } from "../state/operations/operation-status.ts";
+import { maintenanceIds } from "../state/partitions/leader-election.ts";
 import type { Leadership } from "./active/leadership.ts";
 import {
   type BrokerFacts,
@@ -20,6 +21,7 @@ import { isStalled } from "./api/operations.ts";
 import type { StorageFacts } from "./api/snapshots.ts";
 import type { Following } from "./following/following.ts";
 import type { QuorumClock } from "./health/quorum-clock.ts";
+import type { ApiCalls } from "./http/api-calls.ts";
 import type { ControllerMetrics } from "./quorum/controller-metrics.ts";
 import type { LocalMetadata } from "./quorum/local-metadata.ts";
 import type { QuorumParts } from "./quorum/quorum-description.ts";
@@ -32,6 +34,7 @@ interface MetricsParts extends QuorumParts {
   readonly leadership: Leadership;
   readonly clock: QuorumClock;
   readonly following: Following | null;
+  readonly calls: Pick<ApiCalls, "reads">;
 }
 
 interface MetricsSource {
@@ -89,7 +92,7 @@ function readRaft(parts: MetricsParts, nowMs: number): RaftFacts {
 }
 
 function readMetadataFacts(
-  { replica, metadata, leadership, clock }: MetricsParts,
+  { replica, metadata, leadership, clock, calls }: MetricsParts,
   nowMs: number,
 ): MetadataFacts | null {
   const { log } = metadata;
@@ -102,6 +105,8 @@ function readMetadataFacts(
     counts: log.counter.counts(() => view, nowMs),
     operation: operationFacts(describeOperation(view, clock.timeMs(nowMs))),
     watchedBrokers: leadership.active?.scope.detector.watchedCount(view, nowMs) ?? 0,
+    minIsrCounts: calls.reads.minIsrGauge.read(),
+    maintenanceIds: maintenanceIds(view),
     rememberedAnswers: view.storedResponseCount(),
     features: { ...Object.fromEntries(view.features()), "kraft.version": kraftVersionOf(view) },
   };

@@ -56,6 +56,7 @@ export const OWN_RECORDS_OF_EACH_TYPE: readonly ExtensionRecord[] = [
     version: 0,
     data: { page: 1, targets: [{ ...PARTITION, replicas: [1, 2] }] },
   },
+  { type: "brokerMaintenance", version: 0, data: { brokerId: 1, state: "drained", holder: "h" } },
   { type: "removeAccessToken", version: 0, data: { tokenId: "AbCdEfGhIjK_" } },
   {
     type: "rememberedAnswer",

@@ -36,6 +36,8 @@ const FACTS: Required<ControllerFacts> = {
     counts: ZERO_COUNTS,
     operation: null,
     watchedBrokers: 0,
+    minIsrCounts: { "at-min-isr": 0, "under-min-isr": 0 },
+    maintenanceIds: [],
     rememberedAnswers: 0,
     features: { "metadata.version": 1 },
   },

@@ -2,7 +2,7 @@
 // read before it reads the next message of a voter, so this bound is what keeps HTTP clients from delaying the quorum.
 
 import { networkOf } from "../../src/base/ip-address.ts";
-import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";
+import { type ApiReply, type ApiRequest, isChange } from "../../src/controller/api/api.ts";
 import type { RequestIdentity } from "../../src/controller/api/request-identity.ts";
 import { RATE, WORK } from "../../src/limits/limits.ts";
 import { RateLimit } from "../../src/limits/rate-limit.ts";
@@ -27,6 +27,7 @@ const SHORT_POLL_MS = 1000;
 const ACCEPTING_REPLIES: ReadonlySet<ApiReply["kind"]> = new Set([
   "authenticated",
   "log",
+  "maintenance-changed",
   "result",
   "token-changed",
   "written",
@@ -191,10 +192,6 @@ function overloaded(): Error {
 
 function isEmptyLog(reply: ApiReply): boolean {
   return reply.kind === "log" && reply.records.length + reply.raw.length === 0;
-}
-
-function isChange({ kind }: ApiRequest): boolean {
-  return kind === "write" || kind === "change-operation" || kind === "change-token";
 }
 
 function weightOf(request: ApiRequest): number {

@@ -25,6 +25,7 @@ import { planRoutes } from "./routes/plans.ts";
 import { quorumRoutes } from "./routes/quorum.ts";
 import { quotaRoutes } from "./routes/quotas.ts";
 import { reassignmentRoutes } from "./routes/reassignments.ts";
+import { restartRoutes } from "./routes/restarts.ts";
 import { scramRoutes } from "./routes/scram-users.ts";
 import { snapshotRoutes } from "./routes/snapshots.ts";
 import { topicConfigRoutes } from "./routes/topic-configs.ts";
@@ -43,6 +44,7 @@ export const CLUSTER_ROUTES: readonly Route[] = [
   ...logRoutes,
   ...historyRoutes,
   ...clusterHealthRoutes,
+  ...restartRoutes,
   ...brokerConfigRoutes,
   ...brokerRoutes,
   ...topicConfigRoutes,

@@ -10,6 +10,7 @@ import { hasUnknownEnumValue } from "../../src/controller/kafka/unknown-enum-val
 import { hashOfSecret } from "../../src/controller/sasl/plain-server.ts";
 import { APIS, type Api } from "../../src/protocol/apis.ts";
 import { withDefaults } from "../../src/protocol/codec.ts";
+import { MAX_HOLDER_LENGTH } from "../../src/state/brokers/decide-maintenance.ts";
 import { ConfigResource } from "../../src/state/model/metadata-view.ts";
 
 /** The longest string of the Kafka protocol. */
@@ -87,8 +88,20 @@ const read = v.variant("what", [
   what(["image", "elections", "voter-sets"], { page }),
   what(["access-token", "delegation-token"], { tokenId: text }),
   what(["counts"], { after: orNull(v.string()) }),
+  what(["absent-brokers"], {}),
+  what(["min-isr-counts"], { from: orNull(text) }),
+  what(["replica-counts"], { brokerId: orNull(int32), from: orNull(text) }),
+  what(["stop-risks"], { brokerIds: list(int32), absentIds: list(int32), from: orNull(text) }),
   what(["marked-partitions"], {
-    mark: v.picklist(["reassigning", "leaderless", "imbalanced", "elr", "under-replicated"]),
+    mark: v.picklist([
+      "reassigning",
+      "leaderless",
+      "imbalanced",
+      "elr",
+      "under-replicated",
+      "at-min-isr",
+      "under-min-isr",
+    ]),
     page,
   }),
   what(["broker"], { brokerId: int32 }),
@@ -151,6 +164,21 @@ const write = kind("write", {
     }),
   ),
 });
+
+const holder = v.pipe(
+  v.string(),
+  v.maxLength(MAX_HOLDER_LENGTH),
+  v.check((name) => name.isWellFormed()),
+);
+const maintenanceChange = v.variant("what", [
+  what(["enable"], {
+    brokerId: int32,
+    holder,
+    allowsUnavoidable: v.boolean(),
+    isForced: v.boolean(),
+  }),
+  what(["disable"], { brokerId: int32, holder: orNull(holder), isForced: v.boolean() }),
+]);
 
 const tokenChange = v.variant("what", [
   what(["create"], {
@@ -247,6 +275,7 @@ const request = v.variant("kind", [
   kind("change-operation", { sender: identity, change: operationChange }),
   kind("change-token", { sender: identity, change: tokenChange }),
   kind("transfer-leadership", { sender: identity, controllerId: int32 }),
+  kind("change-maintenance", { sender: identity, change: maintenanceChange }),
   kind("snapshot", {
     sender,
     action: v.variant("what", [

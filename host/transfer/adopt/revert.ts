@@ -5,6 +5,7 @@ import type { FormatDocument } from "../../../src/controller/api/format-document
 import { VOTER_PRINCIPALS_PROPERTY } from "../../../src/controller/properties/voter-principals.ts";
 import { KRAFT_FEATURE } from "../../../src/state/features/features.ts";
 import { levelName, METADATA_FEATURE } from "../../../src/state/features/metadata-version.ts";
+import { maintenanceIds } from "../../../src/state/partitions/leader-election.ts";
 import { type ControllerFile, readDocument } from "../../controller/controller-file.ts";
 import { completeWhileStopped, whileStopped } from "../../controller/recovered-directory.ts";
 import { readMetaProperties } from "../../storage/data/meta-properties.ts";
@@ -119,6 +120,9 @@ function planLines(file: ControllerFile, copy: MetadataCopy, replayed: ReplayedC
     ...(tokenCount === 0
       ? []
       : [`access tokens (${tokenCount}): Apache accepts none, and omits them from its snapshots`]),
+    ...maintenanceIds(replayed.view).map(
+      (id) => `the maintenance of broker ${id}: Apache ignores it, so disable it first`,
+    ),
     ...(file.config.voterPrincipals.size === 0
       ? []
       : [

@@ -2,6 +2,7 @@
 
 import type { Listing } from "../calls/listing.ts";
 import type {
+  EnableMaintenanceRequest,
   KafkaBroker,
   KafkaBrokerHeartbeat,
   KafkaBrokerList,
@@ -12,7 +13,9 @@ import type {
   KafkaBrokerTaskList,
   KafkaBrokerUnregistration,
   KafkaPartitionList,
+  KafkaReplicaCounts,
   KafkaReplicaList,
+  KafkaStopCheck,
   RegisterBrokerRequest,
   SendHeartbeatRequest,
 } from "../generated/types.ts";
@@ -23,6 +26,21 @@ import { Area } from "./area.ts";
 export interface BrokerOptions extends ReadOptions {
   /** Whether brokers contain `heartbeat_age_ms`. Not with `atOffset`. */
   readonly includeHeartbeatAge?: boolean | undefined;
+}
+
+/** Brokers that would stop together: either by id, or all of a rack. */
+export interface StopQuery {
+  readonly brokers?: readonly number[] | undefined;
+  readonly rack?: string | undefined;
+  /** Accepts the effect on partitions that have too few other replicas. */
+  readonly allowUnavoidable?: boolean | undefined;
+}
+
+export interface DisableMaintenanceOptions extends CallOptions {
+  /** The call fails if the maintenance has another holder. */
+  readonly holder?: string | undefined;
+  /** Ends the maintenance although the broker is not in sync. */
+  readonly force?: boolean | undefined;
 }
 
 export class BrokersArea extends Area {
@@ -44,6 +62,43 @@ export class BrokersArea extends Area {
   /** The replicas on a broker, in the order of topic ids. */
   listReplicas(broker: number, options: ListOptions = {}): Listing<KafkaReplicaList> {
     return this.calls.list("listBrokerReplicas", { params: { broker_id: broker } }, options);
+  }
+
+  /** The numbers of replicas and leaderships of all brokers, or of one. The controller reads all their partitions. */
+  countReplicas(
+    options: ReadOptions & { readonly broker?: number | undefined } = {},
+  ): Promise<ApiResponse<KafkaReplicaCounts>> {
+    return this.calls.call("getReplicaCounts", { query: { broker_id: options.broker } }, options);
+  }
+
+  /** Finds the partitions that would go offline or below min ISR. Reserves nothing. */
+  checkStop(
+    { brokers, rack, allowUnavoidable }: StopQuery,
+    options: CallOptions = {},
+  ): Promise<ApiResponse<KafkaStopCheck>> {
+    const query = { broker_ids: brokers?.join(), rack, allow_unavoidable: allowUnavoidable };
+    return this.calls.call("checkStop", { query }, options);
+  }
+
+  /**
+   * Checks and reserves a broker in one decision. It can be stopped when `maintenance.state` is "drained". The error code is 40905
+   * while partitions need the broker, or another holder has it.
+   */
+  enableMaintenance(
+    broker: number,
+    body: EnableMaintenanceRequest,
+    options: CallOptions = {},
+  ): Promise<ApiResponse<KafkaBroker>> {
+    return this.calls.call("enableMaintenance", { params: { broker_id: broker }, body }, options);
+  }
+
+  /** Returns at once. The maintenance ends when the broker is in sync and has its leaderships again. */
+  disableMaintenance(
+    broker: number,
+    options: DisableMaintenanceOptions = {},
+  ): Promise<ApiResponse<KafkaBroker>> {
+    const query = { holder: options.holder, force: options.force };
+    return this.calls.call("disableMaintenance", { params: { broker_id: broker }, query }, options);
   }
 
   /** Registers a broker. It is fenced until a heartbeat reports that it has read the log up to its registration. */

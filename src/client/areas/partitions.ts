@@ -13,6 +13,8 @@ import { Area } from "./area.ts";
 
 export type ListedPartitionState =
   | "offline"
+  | "under_min_isr"
+  | "at_min_isr"
   | "under_replicated"
   | "non_preferred_leader"
   | "reassigning"

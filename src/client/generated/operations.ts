@@ -32,7 +32,11 @@ export interface Responses {
   listHistory: types.KafkaHistory;
   getDiff: types.KafkaMetadataDiff;
   getCounts: types.KafkaClusterCounts;
+  getReplicaCounts: types.KafkaReplicaCounts;
   listPartitionsByState: types.KafkaPartitionList;
+  checkStop: types.KafkaStopCheck;
+  enableMaintenance: types.KafkaBroker;
+  disableMaintenance: types.KafkaBroker;
   listClusterConfigs: types.KafkaClusterConfigList;
   getClusterConfig: types.KafkaClusterConfig;
   setClusterConfig: null;
@@ -210,10 +214,24 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, Endpoint>> = {
   },
   getDiff: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/diff" },
   getCounts: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/counts", takesOffset: true },
+  getReplicaCounts: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/replica-counts",
+    takesOffset: true,
+  },
   listPartitionsByState: {
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/partitions",
     takesOffset: true,
+  },
+  checkStop: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/stop-check" },
+  enableMaintenance: {
+    method: "PUT",
+    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/maintenance",
+  },
+  disableMaintenance: {
+    method: "DELETE",
+    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/maintenance",
   },
   listClusterConfigs: {
     method: "GET",

@@ -94,6 +94,13 @@ export interface KafkaBroker {
   readonly incarnation_id: string;
   readonly is_fenced: boolean;
   readonly is_in_controlled_shutdown: boolean;
+  /** Absent without a maintenance. The broker can be stopped in the state drained. */
+  readonly maintenance?:
+    | {
+        readonly state: "draining" | "drained" | "recovering" | "returning";
+        readonly holder: string;
+      }
+    | undefined;
   readonly listeners: readonly {
     readonly name: string;
     readonly host: string;
@@ -364,6 +371,16 @@ export interface KafkaClusterCounts {
   readonly offline_partitions: number;
   /** Without offline partitions. */
   readonly under_replicated_partitions: number;
+  /**
+   * Without offline partitions. Null only with allow_partial, if more than 1,000 partitions
+   * are under-replicated or reassigning.
+   */
+  readonly at_min_isr_partitions: number | null;
+  /**
+   * Without offline partitions. Null only with allow_partial, if more than 1,000 partitions
+   * are under-replicated or reassigning.
+   */
+  readonly under_min_isr_partitions: number | null;
   /** Without offline partitions. */
   readonly non_preferred_leader_partitions: number;
   readonly reassigning_partitions: number;
@@ -384,6 +401,71 @@ export interface KafkaQuorumVoterList {
   readonly kind: "KafkaQuorumVoterList";
   readonly metadata: { readonly self: string; readonly next: string | null };
   readonly data: readonly QuorumReplica[];
+}
+
+export interface KafkaStopCheck {
+  readonly kind: "KafkaStopCheck";
+  readonly metadata: { readonly self: string; readonly resource_name: string };
+  readonly cluster_id: string;
+  readonly broker_ids: readonly number[];
+  readonly is_ok: boolean;
+  /** Those that would lose their leader. */
+  readonly offline_partitions: number;
+  /** Those that would keep a leader, but refuse acks=all. */
+  readonly under_min_isr_partitions: number;
+  /** Those of both kinds that have too few other replicas, so that waiting does not help. */
+  readonly unavoidable_partitions: number;
+  /**
+   * Of topics that the caller may describe: at most 500 avoidable ones, then as many
+   * unavoidable ones.
+   */
+  readonly partitions: readonly {
+    readonly topic_name: string;
+    readonly partition_id: number;
+    readonly effect: "offline" | "under_min_isr";
+    readonly is_unavoidable: boolean;
+    readonly replica_ids: readonly number[];
+    readonly isr: readonly number[];
+    /** The ISR without the checked and the absent brokers. */
+    readonly remaining_isr: readonly number[];
+    /** Null without DESCRIBE_CONFIGS on the topic. */
+    readonly min_isr: number | null;
+  }[];
+  /** The other brokers that count as stopped. */
+  readonly absent_brokers: readonly {
+    readonly broker_id: number;
+    readonly reason: "maintenance" | "fenced" | "stopping" | "silent";
+    /** Of its maintenance. */
+    readonly holder: string | null;
+  }[];
+  /**
+   * The age of the oldest heartbeat of the brokers that count as running, or of the copy of
+   * `quorate follow`. A more recent failure may be unknown. 0 if the leader of a mixed quorum
+   * is an Apache controller.
+   */
+  readonly age_ms: number;
+  /**
+   * False if the controller knows no min.insync.replicas for all topics, and assumes 1. It
+   * cannot read the files of brokers.
+   */
+  readonly has_min_isr_default: boolean;
+}
+
+export interface KafkaReplicaCounts {
+  readonly kind: "KafkaReplicaCounts";
+  readonly metadata: { readonly self: string; readonly resource_name: string };
+  readonly cluster_id: string;
+  /** The registered brokers, by id. */
+  readonly brokers: readonly {
+    readonly broker_id: number;
+    readonly rack: string | null;
+    readonly replicas: number;
+    readonly leaders: number;
+    readonly preferred_leaders: number;
+    readonly out_of_sync_replicas: number;
+  }[];
+  /** The partitions whose replicas could be spread more evenly over the racks. */
+  readonly rack_violations: number;
 }
 
 export interface KafkaTopic {
@@ -433,6 +515,11 @@ export interface KafkaPartition {
   readonly partition_epoch: number;
   readonly replica_ids: readonly number[];
   readonly isr: readonly number[];
+  /**
+   * Present if the partition has a leader, and its ISR is incomplete and not above
+   * min.insync.replicas.
+   */
+  readonly min_isr_state?: "at_min_isr" | "under_min_isr" | undefined;
   readonly elr: readonly number[];
   readonly adding_replicas: readonly number[];
   readonly removing_replicas: readonly number[];
@@ -1112,6 +1199,13 @@ export type MetadataItem =
       readonly incarnation_id: string;
       readonly is_fenced: boolean;
       readonly is_in_controlled_shutdown: boolean;
+      /** Absent without a maintenance. The broker can be stopped in the state drained. */
+      readonly maintenance?:
+        | {
+            readonly state: "draining" | "drained" | "recovering" | "returning";
+            readonly holder: string;
+          }
+        | undefined;
       readonly listeners: readonly {
         readonly name: string;
         readonly host: string;
@@ -1521,6 +1615,24 @@ export interface AddVoterRequest {
  */
 export interface TransferLeadershipRequest {
   readonly controller_id: number;
+}
+
+/**
+ * The request body of enableMaintenance ("Reserve a broker for a restart, and move its
+ * leaderships away"). The stop check and the reservation are one decision. The error code is
+ * 40905 while partitions need the broker, or another holder has it. The broker can be
+ * stopped when maintenance.state is drained.
+ */
+export interface EnableMaintenanceRequest {
+  /** A name that no other client uses. */
+  readonly holder: string;
+  /**
+   * Accept the effect on partitions that have too few other replicas, such as those with one
+   * replica. Default: false.
+   */
+  readonly allow_unavoidable?: boolean | undefined;
+  /** Skip the stop check. Default: false. */
+  readonly force?: boolean | undefined;
 }
 
 /** The request body of setClusterConfig ("Set a config of all brokers"). */

@@ -19,6 +19,11 @@ const BROKER_ACTIONS = {
   "log-dirs-failed": ["lost a log directory", "warning"],
   unfenced: ["became active", "info"],
   unregistered: ["was unregistered", "warning"],
+  "maintenance-draining": ["entered maintenance", "info"],
+  "maintenance-drained": ["is drained for its maintenance", "info"],
+  "maintenance-recovering": ["leaves maintenance once it is in sync", "info"],
+  "maintenance-returning": ["returned from maintenance", "info"],
+  "maintenance-ended": ["completed its maintenance", "info"],
   changed: ["changed its registration", "info"],
 } as const;
 
@@ -60,6 +65,7 @@ function brokerEvent(brokerId: number, action: BrokerAction): BrokerEvent {
 }
 
 function actionOf({ type, data }: LogRecord): BrokerAction {
+  if (type === "BROKER_MAINTENANCE_RECORD") return `maintenance-${data.state}` as BrokerAction;
   if (type === "REGISTER_BROKER_RECORD") return "broker-restarted";
   if (type === "UNREGISTER_BROKER_RECORD") return "unregistered";
   if (type === "FENCE_BROKER_RECORD" || data.fenced === 1) return "fenced";

@@ -102,6 +102,8 @@ function viewOf(item: MetadataItem): ItemView {
         `broker ${item.broker_id}`,
         {
           state: brokerState(item),
+          maintenance: item.maintenance?.state,
+          holder: item.maintenance?.holder,
           rack: item.rack,
           listeners: item.listeners.map(({ host, port }) => `${host}:${port}`),
           epoch: item.broker_epoch,

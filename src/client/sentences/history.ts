@@ -88,7 +88,8 @@ export function explainChoice(entries: readonly HistoryEntry[]): string | null {
   const order = `in the replica order (${idList(replicas)})`;
   if (leader === replicas[0]) return `${chosen} the preferred replica: the first ${order}.`;
   if (isr.length === 1) return `${chosen} the only replica in the ISR.`;
-  return `${chosen} the first ${order} that was active and in sync.`;
+  const isFirstInSync = leader === replicas.find((id) => isr.includes(id));
+  return `${chosen} the first ${order} that was ${isFirstInSync ? "active and in sync" : "active, in sync and not in maintenance"}.`;
 }
 
 /** What has to happen until a partition is healthy; null if it is. */

@@ -76,7 +76,9 @@ export function capitalized(text: string): string {
 export function brokerState(broker: {
   readonly is_fenced: boolean;
   readonly is_in_controlled_shutdown: boolean;
-}): "fenced" | "shutting down" | "active" {
+  readonly maintenance?: object | undefined;
+}): "fenced" | "shutting down" | "in maintenance" | "active" {
   if (broker.is_fenced) return "fenced";
-  return broker.is_in_controlled_shutdown ? "shutting down" : "active";
+  if (broker.is_in_controlled_shutdown) return "shutting down";
+  return broker.maintenance === undefined ? "active" : "in maintenance";
 }

@@ -89,7 +89,7 @@ export class ActiveController {
 
   /** To be called when the maintenance of a broker was enabled or disabled. */
   continueMaintenance(nowMs: number): void {
-    this.#tasks.wake("broker-maintenance", nowMs);
+    this.#tasks.runBy("broker-maintenance", nowMs);
   }
 
   /** True shortly after the election, while this leader may not know yet which voters keep up. */

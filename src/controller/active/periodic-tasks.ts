@@ -14,7 +14,7 @@ export type TaskName =
 
 export interface PeriodicTask {
   readonly name: TaskName;
-  /** Infinity for a task that runs only after `wake`. */
+  /** Infinity for a task that runs only after `runBy`. */
   readonly intervalMs: number;
   /**
    * Returns the records to write, or null. A step respects the work budget of the event; `again` makes the next step follow
@@ -25,8 +25,8 @@ export interface PeriodicTask {
 
 interface Scheduled {
   readonly task: PeriodicTask;
-  /** Infinity while the task waits for its turn. */
-  dueMs: number;
+  /** Null while the task waits for its turn. */
+  dueMs: number | null;
 }
 
 type Run = (nowMs: number) => void;
@@ -40,35 +40,29 @@ export class PeriodicTasks {
   }
 
   nextDeadlineMs(): number {
-    return Math.min(...this.#scheduled.map(({ dueMs }) => dueMs));
+    return Math.min(...this.#scheduled.map(({ dueMs }) => dueMs ?? Number.POSITIVE_INFINITY));
   }
 
   /** Makes the tasks that remove what has expired due now. */
   expireSoon(nowMs: number): void {
     for (const scheduled of this.#scheduled) {
       const isExpiry = scheduled.task.name.startsWith("expire-");
-      if (isExpiry && Number.isFinite(scheduled.dueMs)) scheduled.dueMs = nowMs;
+      if (isExpiry && scheduled.dueMs !== null) scheduled.dueMs = nowMs;
     }
-  }
-
-  /** Makes a task due now. */
-  wake(name: TaskName, nowMs: number): void {
-    for (const scheduled of this.#scheduled)
-      if (scheduled.task.name === name) scheduled.dueMs = nowMs;
   }
 
   /** Makes a task due at `dueMs` at the latest, if it is configured. */
   runBy(name: TaskName, dueMs: number): void {
     const scheduled = this.#scheduled.find(({ task }) => task.name === name);
-    if (scheduled !== undefined && Number.isFinite(scheduled.dueMs))
+    if (scheduled !== undefined && scheduled.dueMs !== null)
       scheduled.dueMs = Math.min(scheduled.dueMs, dueMs);
   }
 
   /** Passes each task that is due to `queue`. One step of a task runs at a time, so that other operations run in between. */
   queueDue(nowMs: number, queue: (run: Run) => void, append: (step: TaskStep) => void): void {
     for (const scheduled of this.#scheduled) {
-      if (nowMs < scheduled.dueMs) continue;
-      scheduled.dueMs = Number.POSITIVE_INFINITY;
+      if (scheduled.dueMs === null || nowMs < scheduled.dueMs) continue;
+      scheduled.dueMs = null;
       queue((startedMs) => this.#run(scheduled, startedMs, append));
     }
   }

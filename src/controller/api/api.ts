@@ -9,7 +9,13 @@ import type { ApiName } from "../../protocol/apis.ts";
 import type { Snapshot } from "../../raft/storage/snapshot-store.ts";
 import type { AclFilter } from "../../state/acls/acl-filter.ts";
 import type { AuthorizedAction } from "../../state/acls/authorizer.ts";
-import type { ConfigResource, PartitionMark } from "../../state/model/metadata-view.ts";
+import type { MaintenanceChange } from "../../state/brokers/decide-maintenance.ts";
+import type {
+  BrokerState,
+  ConfigResource,
+  PartitionMark,
+} from "../../state/model/metadata-view.ts";
+import type { MinIsrState } from "../../state/partitions/min-isr.ts";
 import type { AccessTokenFacts, TokenChange } from "./access-tokens.ts";
 import type { ControllerFacts, MemberState } from "./controller-facts.ts";
 import type { ControllerStatus } from "./controller-status.ts";
@@ -107,13 +113,31 @@ export type PastRead =
   | { readonly what: "elections"; readonly page: Page }
   | { readonly what: "voter-sets"; readonly page: Page };
 
+/** Reads that pass over many partitions, in parts at one offset. `from` is the `next` of the previous part. */
+export type SurveyRead = { readonly from: string | null } & (
+  | { readonly what: "min-isr-counts" }
+  /** A null id stands for all brokers. */
+  | { readonly what: "replica-counts"; readonly brokerId: number | null }
+  | {
+      readonly what: "stop-risks";
+      readonly brokerIds: readonly number[];
+      readonly absentIds: readonly number[];
+    }
+);
+
 export type ReadOf<W extends MetadataRead["what"]> = Extract<MetadataRead, { what: W }>;
 
 export type MetadataRead =
   | PastRead
   | { readonly what: "counts"; readonly after: string | null }
+  | SurveyRead
   | { readonly what: "heartbeats" }
-  | { readonly what: "marked-partitions"; readonly mark: PartitionMark; readonly page: Page }
+  | { readonly what: "absent-brokers" }
+  | {
+      readonly what: "marked-partitions";
+      readonly mark: PartitionMark | MinIsrState;
+      readonly page: Page;
+    }
   | { readonly what: "cluster" }
   | { readonly what: "features" }
   | { readonly what: "brokers" }
@@ -242,6 +266,12 @@ export type ApiRequest =
       readonly sender: RequestIdentity;
       readonly controllerId: number;
     }
+  /** Active controller: enables or disables the maintenance of a broker. */
+  | {
+      readonly kind: "change-maintenance";
+      readonly sender: RequestIdentity;
+      readonly change: MaintenanceChange;
+    }
   /** Active controller: lists, creates or reads its snapshots. */
   | {
       readonly kind: "snapshot";
@@ -288,6 +318,11 @@ export type ApiRequest =
        */
       readonly together?: boolean;
     };
+
+/** Whether a request can append metadata records. */
+export function isChange({ kind }: ApiRequest): boolean {
+  return kind === "write" || kind.startsWith("change-");
+}
 
 export type ApiReply =
   | { readonly kind: "status"; readonly status: ControllerStatus }
@@ -356,6 +391,12 @@ export type ApiReply =
       readonly kind: "leadership";
       readonly errorCode: number;
       readonly errorMessage: string | null;
+      readonly offset: number;
+      readonly epoch: number;
+    }
+  | {
+      readonly kind: "maintenance-changed";
+      readonly broker: BrokerState;
       readonly offset: number;
       readonly epoch: number;
     }

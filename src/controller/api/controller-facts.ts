@@ -1,6 +1,7 @@
 /** The values behind the metrics of a controller. `workers/gateway/metrics` gives them their names. */
 
 import type { LatencyCounts } from "../../base/latency-histogram.ts";
+import type { MinIsrCounts } from "../../state/partitions/min-isr.ts";
 import type { ClusterCounts } from "../../state/table/cluster-counts.ts";
 import type { StorageFacts } from "./snapshots.ts";
 
@@ -70,6 +71,10 @@ export interface MetadataFacts {
   readonly counts: ClusterCounts | null;
   /** See `FailureDetector.watchedCount`; 0 unless this controller is active. */
   readonly watchedBrokers: number;
+  /** Null until the first count is complete. */
+  readonly minIsrCounts: MinIsrCounts | null;
+  /** The brokers in maintenance. */
+  readonly maintenanceIds: readonly number[];
   /** The responses that are stored under idempotency keys. */
   readonly rememberedAnswers: number;
   /** Levels above 0, by name. */

@@ -4,6 +4,7 @@ import type { ErrorName } from "../../base/error-code.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import type { BatchCause } from "../../protocol/batch-cause.ts";
 import type { LeaderChange } from "../../raft/role-history.ts";
+import type { AbsentBroker, RiskCounts, StopRisk } from "../../state/brokers/stop-check.ts";
 import type { DescribedConfig } from "../../state/configs/described-config.ts";
 import type {
   AclState,
@@ -16,6 +17,7 @@ import type {
   PartitionState,
   TopicState,
 } from "../../state/model/metadata-view.ts";
+import type { MinIsrCounts, MinIsrState } from "../../state/partitions/min-isr.ts";
 import type { ClusterCounts } from "../../state/table/cluster-counts.ts";
 import type { AccessTokenFacts } from "./access-tokens.ts";
 import type { ControllerEndpoint } from "./controller-facts.ts";
@@ -69,10 +71,31 @@ export interface ListedTopic extends TopicState {
   readonly replicationFactors?: readonly number[];
 }
 
+export interface DescribedPartition extends PartitionState {
+  /** Absent in the image and its history. */
+  readonly minIsrState?: MinIsrState;
+}
+
+export interface ReplicaCounts {
+  readonly brokerId: number;
+  replicas: number;
+  leaders: number;
+  preferredLeaders: number;
+  outOfSyncReplicas: number;
+}
+
+export interface NamedRisk extends Omit<StopRisk, "minIsr">, NamedPartition {
+  /** Null without the permission to describe the configs of the topic. */
+  readonly minIsr: number | null;
+}
+
+/** A stop check names this many partitions that waiting can help, and as many others. */
+export const MAX_NAMED_RISKS = 500;
+
 interface NamedPartition {
   readonly topic: string;
   readonly index: number;
-  readonly partition: PartitionState;
+  readonly partition: DescribedPartition;
 }
 
 export interface FoundPartitions extends VisiblePage {
@@ -165,6 +188,26 @@ export type ReadResult =
     } & NextPage)
   /** The counts of all parts add up to those of the cluster. */
   | ({ readonly what: "counts"; readonly counts: ClusterCounts } & NextPage)
+  | ({ readonly what: "min-isr-counts"; readonly counts: MinIsrCounts } & NextPage)
+  | ({
+      readonly what: "replica-counts";
+      readonly brokers: readonly ReplicaCounts[];
+      readonly rackViolations: number;
+    } & NextPage)
+  /** `counts` includes the partitions that the caller may not see. */
+  | ({
+      readonly what: "stop-risks";
+      readonly counts: RiskCounts;
+      readonly risks: readonly NamedRisk[];
+    } & NextPage)
+  | {
+      readonly what: "absent-brokers";
+      readonly absent: readonly AbsentBroker[];
+      /** Of the oldest heartbeat among the other brokers; 0 unless this controller is active. */
+      readonly heartbeatAgeMs: number;
+      /** False if the controller knows no min.insync.replicas for all topics, so that the files of brokers decide. */
+      readonly hasMinIsrDefault: boolean;
+    }
   /** By broker id; null for a broker without a session. */
   | { readonly what: "heartbeats"; readonly agesMs: Readonly<Record<number, number | null>> }
   | ({ readonly what: "marked-partitions" } & Omit<FoundPartitions, "found">)
@@ -194,7 +237,7 @@ export type ReadResult =
       readonly what: "topic";
       readonly topic: TopicState | null;
       /** In index order. */
-      readonly partitions: readonly PartitionState[];
+      readonly partitions: readonly DescribedPartition[];
       readonly more: boolean;
       /** The number of replicas of partition 0. */
       readonly replicationFactor: number;

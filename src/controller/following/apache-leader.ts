@@ -7,6 +7,7 @@ import type { WorkBudget } from "../../base/work-budget.ts";
 import { type Position, positionIn, positionRequest } from "../../raft/kafka-substitutes.ts";
 import { majorityOf } from "../../raft/progress/high-watermark.ts";
 import type { Replica } from "../../raft/replica.ts";
+import { RESTART_ADVICE } from "../../state/brokers/decide-maintenance.ts";
 import { APACHE_ADVICE } from "../../state/operations/operation.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
 import type { QuorumDescription } from "../api/read-result.ts";
@@ -80,6 +81,11 @@ export class ApacheLeader {
 
   /** The reply to a call that only a Quorate leader can execute. */
   refusalOf({ kind }: ApiRequest): ApiReply {
+    if (kind === "change-maintenance") {
+      // Not an error that clients retry: a Quorate leader of this quorum would refuse a reservation too.
+      const message = `The active controller is an Apache controller, which ignores a maintenance. ${RESTART_ADVICE}`;
+      return { kind: "refused", error: "POLICY_VIOLATION", message };
+    }
     const advice =
       kind === "change-operation"
         ? APACHE_ADVICE

@@ -11,6 +11,7 @@ import { WriteRequest } from "./api-changes.ts";
 import { ApiReads, type ReadParts } from "./api-reads.ts";
 import { TokenRequest } from "./change-token.ts";
 import { executeCopyCall } from "./copy-call.ts";
+import { MaintenanceRequest } from "./maintenance-call.ts";
 import { memberState } from "./member-state.ts";
 import { OperationRequest } from "./operation-call.ts";
 import { executeSnapshotCall, type SnapshotParts } from "./snapshot-calls.ts";
@@ -26,6 +27,7 @@ export type QuorumCall = Extract<
       | "change-operation"
       | "change-token"
       | "transfer-leadership"
+      | "change-maintenance"
       | "authenticate"
       | "read"
       | "log"
@@ -41,6 +43,7 @@ const LEADER_CALLS = [
   "change-operation",
   "change-token",
   "transfer-leadership",
+  "change-maintenance",
   "verify",
 ] as const;
 type LeaderCall = Extract<QuorumCall, { kind: (typeof LEADER_CALLS)[number] }>;
@@ -94,6 +97,8 @@ export class ApiCalls {
       dispatcher.submit(new TokenRequest(parts, request, reply));
     } else if (request.kind === "transfer-leadership") {
       dispatcher.submit(new TransferRequest(parts, request, reply));
+    } else if (request.kind === "change-maintenance") {
+      dispatcher.submit(new MaintenanceRequest(parts, request, reply));
     } else if (request.kind === "snapshot") {
       const run = (nowMs: number) => void reply(executeSnapshotCall(parts, request, nowMs));
       scheduler.schedule({ lane: "read", owner: ownerOfIdentity(request.sender), run });

@@ -25,6 +25,7 @@ import { notControllerReply } from "../quorum/not-controller.ts";
 import type { QuorumParts } from "../quorum/quorum-description.ts";
 import { describeQuorumForApi } from "../quorum/quorum-description.ts";
 import type { Settings } from "../quorum/settings.ts";
+import { MinIsrGauge } from "../reads/min-isr-gauge.ts";
 import { InvalidPositionError } from "../reads/page-position.ts";
 import { PlanCache } from "../reads/plan-cache.ts";
 import { readMetadata } from "../reads/read-metadata.ts";
@@ -75,6 +76,7 @@ export interface ReadParts extends LogReadParts, QuorumParts {
 export class ApiReads {
   readonly #parts: ReadParts;
   readonly log: LogReads;
+  readonly minIsrGauge: MinIsrGauge;
   readonly #results = new ResultCache();
   readonly #allowedNames: AllowedNames;
   readonly #plans: PlanCache;
@@ -87,6 +89,7 @@ export class ApiReads {
     this.#plans = new PlanCache(parts.budget);
     this.#parkedMemory = new MemoryPool(parts.memory.share("parkedReadBytes"));
     this.log = new LogReads(parts, this.#parkedMemory);
+    this.minIsrGauge = new MinIsrGauge(parts);
   }
 
   /** Whether this controller leads, or serves the reads of a leader that the gateway cannot call. */

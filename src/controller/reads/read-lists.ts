@@ -17,10 +17,16 @@ import {
   type PartitionPosition,
   type ScramCredentialState,
 } from "../../state/model/metadata-view.ts";
+import { MinIsr, searchIncompleteIsrs } from "../../state/partitions/min-isr.ts";
 import { isReassigning } from "../../state/partitions/partition-reassignment.ts";
 import { onlyOfTopic } from "../../state/partitions/partition-steps.ts";
 import type { Page, ReadOf } from "../api/api.ts";
-import type { FoundPartitions, ReadResult, ScramCredentialFacts } from "../api/read-result.ts";
+import type {
+  DescribedPartition,
+  FoundPartitions,
+  ReadResult,
+  ScramCredentialFacts,
+} from "../api/read-result.ts";
 import {
   aclParts,
   aclPosition,
@@ -83,13 +89,35 @@ export function* readMarkedPartitions(
   visibility: TopicVisibility,
 ): Steps<ReadResult> {
   const from = page.after === null ? undefined : partitionPosition(page.after);
-  const { imbalancedPartitions, offlinePartitions } = view.markedCounts();
-  const isEmpty = mark === "imbalanced" && imbalancedPartitions === offlinePartitions;
-  const marked = isEmpty ? [] : afterPosition(view.searchMarked(mark, from), page);
-  const matches = ({ partition }: PartitionAt) =>
-    mark !== "imbalanced" || partition.leader !== NO_LEADER;
+  const { found, matches } = candidatesOf(view, mark, from);
+  const marked = afterPosition(found, page);
   const selection = { limit: page.limit, matches, visibility, maxExamined: MAX_MARKED };
   return { what: "marked-partitions", ...(yield* partitionPage(view, marked, selection)) };
+}
+
+function candidatesOf(
+  view: MetadataView,
+  mark: ReadOf<"marked-partitions">["mark"],
+  from: PartitionPosition | undefined,
+) {
+  if (mark === "at-min-isr" || mark === "under-min-isr") {
+    const minIsr = new MinIsr(view);
+    const matches = (at: PartitionAt) => minIsr.stateOf(at) === mark;
+    return { found: searchIncompleteIsrs(view, from), matches };
+  }
+  const { imbalancedPartitions, offlinePartitions } = view.markedCounts();
+  const isEmpty = mark === "imbalanced" && imbalancedPartitions === offlinePartitions;
+  const matches = ({ partition }: PartitionAt) =>
+    mark !== "imbalanced" || partition.leader !== NO_LEADER;
+  return { found: isEmpty ? [] : view.searchMarked(mark, from), matches };
+}
+
+export function describePartition(
+  minIsr: MinIsr,
+  at: Pick<PartitionAt, "topicId" | "partition">,
+): DescribedPartition {
+  const minIsrState = minIsr.stateOf(at);
+  return minIsrState === null ? at.partition : { ...at.partition, minIsrState };
 }
 
 function* afterPosition(
@@ -125,18 +153,19 @@ function* partitionPage(
     positionOf: ({ topicId, partitionIndex }) => [topicId, partitionIndex],
     isVisible: ({ topicId }) => isIdVisible(topicId),
   });
+  const minIsr = new MinIsr(view);
   const partitions = yield* mapSteps(items, ({ topicId, partitionIndex, partition }) => ({
     topic: view.topicById(topicId)?.name ?? "",
     index: partitionIndex,
-    partition,
+    partition: describePartition(minIsr, { topicId, partition }),
   }));
   return { partitions, shown, next };
 }
 
 /** Checks the permission once for all partitions of a topic, which follow each other. */
-function visibilityById(
+export function visibilityById(
   view: MetadataView,
-  visibility: TopicVisibility,
+  visibility: Pick<TopicVisibility, "isVisible">,
 ): (topicId: Uuid) => boolean {
   let last: { readonly topicId: Uuid; readonly isVisible: boolean } | null = null;
   return (topicId) => {

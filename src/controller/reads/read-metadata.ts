@@ -7,6 +7,7 @@ import type { TokenHmacs } from "../../state/credentials/token-hmacs.ts";
 import { SUPPORTED_FEATURES } from "../../state/features/features.ts";
 import type { MetadataView, PartitionState } from "../../state/model/metadata-view.ts";
 import { describeOperation } from "../../state/operations/operation-status.ts";
+import { MinIsr } from "../../state/partitions/min-isr.ts";
 import type { ClusterCounts } from "../../state/table/cluster-counts.ts";
 import type { MetadataRead, PastRead, ReadOf } from "../api/api.ts";
 import type { QuorumDescription, ReadResult } from "../api/read-result.ts";
@@ -31,6 +32,7 @@ import {
 import { readCounts } from "./read-counts.ts";
 import { readImage } from "./read-image.ts";
 import {
+  describePartition,
   readAcls,
   readMarkedPartitions,
   readQuotas,
@@ -39,6 +41,7 @@ import {
   readScramCredentials,
 } from "./read-lists.ts";
 import { readPlan, visibleOperation } from "./read-operations.ts";
+import { readAbsentBrokers, readSurvey } from "./read-surveys.ts";
 import { withReplicationFactors } from "./replication-factors.ts";
 import { type TopicVisibility, visibleTopics } from "./visible-topics.ts";
 
@@ -60,7 +63,9 @@ interface ReadContext {
   readonly allowedNames: AllowedNames;
   readonly plans: PlanCache;
   /** Undefined unless this controller is active. */
-  readonly sessions: Pick<BrokerSessions, "sinceContactMs"> | undefined;
+  readonly sessions:
+    | Pick<BrokerSessions, "isOverdue" | "maxHeartbeatAgeMs" | "sinceContactMs">
+    | undefined;
   quorum(): QuorumDescription;
   /** The counts at the offset of the read; null when they have to be counted. */
   counts(): ClusterCounts | null;
@@ -77,11 +82,7 @@ export function* readMetadata(
     case "cluster":
       return readCluster(view, context);
     case "features":
-      return {
-        what: "features",
-        finalized: finalizedFeatures(view, context),
-        supported: SUPPORTED_FEATURES,
-      };
+      return readFeatures(view, context);
     case "brokers":
       return { what: "brokers", brokers: view.brokers() };
     case "broker":
@@ -90,6 +91,12 @@ export function* readMetadata(
       return readHeartbeats(view, context);
     case "counts":
       return yield* readCounts(view, read.after, context.counts());
+    case "absent-brokers":
+      return readAbsentBrokers(view, context.sessions, context.nowMs);
+    case "min-isr-counts":
+    case "replica-counts":
+    case "stop-risks":
+      return yield* readSurvey(view, read, caller);
     case "marked-partitions":
       return yield* readMarkedPartitions(view, read, yield* topicVisibility(context, DESCRIBE));
     case "controllers":
@@ -184,6 +191,11 @@ function* topicVisibility(
   };
 }
 
+function readFeatures(view: MetadataView, context: ReadContext): ReadResult {
+  const finalized = finalizedFeatures(view, context);
+  return { what: "features", finalized, supported: SUPPORTED_FEATURES };
+}
+
 function finalizedFeatures(
   view: MetadataView,
   { kraftVersion }: Pick<ReadContext, "kraftVersion">,
@@ -217,9 +229,11 @@ function* readTopic(
   const from = range?.from ?? 0;
   const end = Math.min(from + (range?.limit ?? topic.partitionCount), topic.partitionCount);
   const partitions: PartitionState[] = [];
+  const minIsr = new MinIsr(view);
   for (let index = from; index < end; index++) {
     const partition = view.partition(topic.topicId, index);
-    if (partition !== null) partitions.push(partition);
+    if (partition !== null)
+      partitions.push(describePartition(minIsr, { topicId: topic.topicId, partition }));
     if (index + 1 < end) yield;
   }
   const replicationFactor = view.replicationFactor(topic.topicId);

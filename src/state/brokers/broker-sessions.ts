@@ -152,8 +152,15 @@ export class BrokerSessions {
     return session?.epoch === epoch ? nowMs - session.lastContactMs : null;
   }
 
-  /** True after two thirds of the session without a heartbeat. The broker is not fenced yet, but has probably failed. */
+  /** An upper bound for the age of the last heartbeat. One to the previous active controller can be a whole session older than the election. */
+  maxHeartbeatAgeMs(broker: BrokerState, nowMs: number): number {
+    const hasReported = (this.#sessions.get(broker.brokerId)?.metadataOffset ?? -1) >= 0;
+    return (this.sinceContactMs(broker, nowMs) ?? 0) + (hasReported ? 0 : this.#timeoutMs);
+  }
+
+  /** True after two thirds of the session without a heartbeat, or if the process has ended. The broker may not be fenced yet. */
   isOverdue(broker: BrokerState, nowMs: number): boolean {
+    if (this.isGone(broker)) return true;
     return (this.sinceContactMs(broker, nowMs) ?? 0) > (this.#timeoutMs * 2) / 3;
   }
 

@@ -45,8 +45,8 @@ export const RESTART_ADVICE =
   "Run `quorate broker ok-to-stop <id> --wait` before each restart instead, from one script at a time. The controlled shutdown of the broker moves its leaderships.";
 
 /**
- * Responds with the broker after the change. Error codes: BROKER_ID_NOT_REGISTERED, OPERATION_NOT_ATTEMPTED (a later attempt can
- * succeed), POLICY_VIOLATION (waiting does not help).
+ * Responds with the broker after the change. Error codes: BROKER_ID_NOT_REGISTERED, OPERATION_NOT_ATTEMPTED (the check has failed, or
+ * another holder has the broker), POLICY_VIOLATION (a mixed quorum).
  */
 export function* decideMaintenance(
   change: MaintenanceChange,
@@ -100,7 +100,7 @@ function* checking(
   if (counts.unavoidable === 0 || allowsUnavoidable)
     return new Refusal(ErrorCode.OPERATION_NOT_ATTEMPTED, effects);
   const remedy = `Waiting does not help ${counts.unavoidable} of them. Add replicas, or set allow_unavoidable.`;
-  return new Refusal(ErrorCode.POLICY_VIOLATION, `${effects} ${remedy}`);
+  return new Refusal(ErrorCode.OPERATION_NOT_ATTEMPTED, `${effects} ${remedy}`);
 }
 
 function withMaintenance(

@@ -49,6 +49,29 @@ test("a follower of a static quorum finds the other voters when its only bootstr
   await follower.untilCurrent(await changeConfig(controllers[1]!, "1000"));
 });
 
+test("a follower checks whether a broker can stop until its copy is old, and refuses maintenance with advice", async () => {
+  const { controllers, bootstrap } = await startCluster();
+  const listeners = [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092 }];
+  await new QuorateClient({ url: controllers[0].baseUrl }).brokers.register({
+    broker_id: 11,
+    listeners,
+  });
+  const follower = await startFollower(bootstrap);
+  expect(follower.run("broker", "ok-to-stop", "11")).toMatchObject({
+    status: 0,
+    stdout: expect.stringContaining("Broker 11 can stop."),
+  });
+  expect(follower.run("broker", "maintenance", "enable", "11", "--wait")).toMatchObject({
+    status: 65,
+    stderr: expect.stringContaining("ok-to-stop <id> --wait"),
+  });
+  for (const controller of controllers) await controller.stop("SIGKILL");
+  expect(follower.run("broker", "ok-to-stop", "11")).toMatchObject({
+    status: 69,
+    stderr: expect.stringContaining("too old for this check"),
+  });
+});
+
 test("a follower replaces a damaged database", async () => {
   const { controllers, bootstrap } = await startCluster();
   const follower = await startFollower(bootstrap);

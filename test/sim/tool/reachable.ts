@@ -238,6 +238,7 @@ const NOT_IN_TIME = "REQUEST_TIMED_OUT";
 
 const EXPLAINED: Readonly<Record<string, string>> = {
   "record abortTransaction": "a metadata transaction fits one batch, so none is ever aborted",
+  "record brokerMaintenance": "no simulated client reserves a broker",
   "record fenceBroker": "only logs of releases before metadata.version 3.3 hold it",
   "record unfenceBroker": "only logs of releases before metadata.version 3.3 hold it",
   "record removeAccessToken": "no simulated client revokes an access token",

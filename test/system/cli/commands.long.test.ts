@@ -146,6 +146,14 @@ test("replicas, leaders, brokers and features are changed", async () => {
   expect(await json("election preferred t")).toMatchObject([{ partition_id: 0, error: null }]);
   expect((await client.partitions.get("t", 0)).value.leader_id).toBe(12);
 
+  expect(await json("broker ok-to-stop --rack zone-b --wait")).toMatchObject([
+    { broker_ids: [12], is_ok: true },
+  ]);
+  await json("broker maintenance enable 12 --wait");
+  expect((await client.partitions.get("t", 0)).value.leader_id).toBe(11);
+  await json("broker maintenance disable 12 --wait");
+  expect((await client.partitions.get("t", 0)).value.leader_id).toBe(12);
+
   await json(`demo silence 13 --data ${data}`);
   await expect.poll(async () => (await client.brokers.get(13)).value.is_fenced).toBe(true);
   await json("reassignment start t 1 --replicas 13,11");

@@ -86,6 +86,7 @@ test("quorate doctor finds the mistakes of controllers on machines, and exits wi
       quorum: ["ok"],
       locations: ["warning", expect.stringContaining("localhost stops controllers 1, 2, 3")],
       isolates: ["ok"],
+      partitions: ["ok"],
       certificates: [
         "warning",
         expect.stringMatching(/^The keystore of CONTROLLER at controller 3 expires in 2 days/),
@@ -119,6 +120,7 @@ test("quorate doctor finds the mistakes of controllers on machines, and exits wi
     .toEqual({
       quorum: ["warning", expect.stringMatching(/^Controller 3: controller-down/)],
       isolates: ["unknown", "Controller 3 was not measured: it does not respond."],
+      partitions: ["ok"],
       certificates: [
         "unknown",
         expect.stringContaining(`Cannot reach ${urls[2]}`),

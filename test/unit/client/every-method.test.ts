@@ -83,6 +83,14 @@ test("the client registers, lists and unregisters brokers and sends heartbeats",
     const beat = { broker_epoch, current_metadata_offset: registered.offset ?? 0 };
     expect((await brokers.heartbeat(broker_id, beat)).value.is_fenced).toBe(false);
   }
+  expect((await brokers.checkStop({ brokers: [102, 103] })).value.is_ok).toBe(true);
+  expect((await brokers.countReplicas({ broker: 103 })).value.brokers).toMatchObject([
+    { replicas: 0 },
+  ]);
+  expect((await brokers.enableMaintenance(103, { holder: "h" })).value.maintenance?.state).toBe(
+    "draining",
+  );
+  expect((await brokers.disableMaintenance(103)).value.maintenance?.state).toBe("recovering");
   expect((await brokers.unregister(103)).value.broker_id).toBe(103);
   expect((await brokers.list().all()).map(({ broker_id }) => broker_id)).toEqual([101, 102]);
   expect((await brokers.get(101)).value).toMatchObject({ host: "127.0.0.1", is_fenced: false });

@@ -98,6 +98,13 @@ const WRITTEN: readonly Example[] = [
     body: { topic_name: "orders", replicas_assignments: { 0: [101], 1: [102] } },
     status: 201,
   },
+  { operationId: "checkStop", query: { broker_ids: "101,102" } },
+  {
+    operationId: "enableMaintenance",
+    params: { broker_id: 102 },
+    body: { holder: "h", force: true },
+  },
+  { operationId: "disableMaintenance", params: { broker_id: 102 }, query: { force: "true" } },
   { operationId: "listTopics", query: { page_size: "10" } },
   {
     operationId: "getTopic",

@@ -13,6 +13,7 @@ import { DIAGNOSTICS_SCHEMAS } from "../schemas/diagnostics-schemas.ts";
 import { LOG_SCHEMAS } from "../schemas/log-schemas.ts";
 import { OPERATION_SCHEMAS } from "../schemas/operation-schemas.ts";
 import { REGISTRY_SCHEMAS } from "../schemas/registry-schemas.ts";
+import { RESTART_SCHEMAS } from "../schemas/restart-schemas.ts";
 import { SECURITY_SCHEMAS } from "../schemas/security-schemas.ts";
 import { SNAPSHOT_SCHEMAS } from "../schemas/snapshot-schemas.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
@@ -23,6 +24,7 @@ type JsonObject = Record<string, unknown>;
 const DEFINITIONS: Record<string, v.GenericSchema> = {
   ...ERROR_SCHEMAS,
   ...CLUSTER_SCHEMAS,
+  ...RESTART_SCHEMAS,
   ...TOPIC_SCHEMAS,
   ...OPERATION_SCHEMAS,
   ...CONFIG_SCHEMAS,

@@ -305,6 +305,24 @@ const OURS: readonly ControllerFamily[] = [
     ({ stalenessMs }) => (stalenessMs === undefined ? null : stalenessMs / 1000),
   ),
   gauge(
+    "quorate_under_min_isr_partitions",
+    "Partitions with a leader and fewer replicas in sync than min.insync.replicas. They refuse acks=all. With many incomplete ISRs the value is as of the previous scrape.",
+    ({ metadata }) => metadata?.minIsrCounts?.["under-min-isr"] ?? null,
+  ),
+  gauge(
+    "quorate_at_min_isr_partitions",
+    "Under-replicated partitions with exactly min.insync.replicas in sync. With many incomplete ISRs the value is as of the previous scrape.",
+    ({ metadata }) => metadata?.minIsrCounts?.["at-min-isr"] ?? null,
+  ),
+  gauge(
+    "quorate_broker_maintenance",
+    "1 for each registered broker that is in maintenance, else 0.",
+    ({ metadata }) =>
+      metadata?.brokers.map(({ brokerId }) =>
+        sample({ broker: brokerId }, metadata.maintenanceIds.includes(brokerId) ? 1 : 0),
+      ) ?? null,
+  ),
+  gauge(
     "quorate_kafka_connections",
     "Open Kafka connections.",
     ({ runtime }) => runtime.connections,

@@ -1,6 +1,6 @@
 /** Finds the active controller and calls it, with retries and a time limit. */
 
-import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
+import { type ApiReply, type ApiRequest, isChange } from "../../../src/controller/api/api.ts";
 import { GATEWAY_RETENTION_MS } from "../../../src/controller/api/idempotency.ts";
 import { ParkedReplies, WAKE } from "../../../src/controller/api/parked.ts";
 import { RateLimit } from "../../../src/limits/rate-limit.ts";
@@ -229,9 +229,8 @@ function endMsOf({ isUncertain, deadlineMs, repeatEndMs }: Search): number {
 }
 
 /** Whether a call without a final reply may have changed something. */
-function mayHaveWritten({ kind }: ApiRequest, reply: ApiReply | null): boolean {
-  const changes = kind === "write" || kind === "change-operation" || kind === "change-token";
-  return changes && reply?.kind !== "not-controller" && reply?.kind !== "not-formatted";
+function mayHaveWritten(request: ApiRequest, reply: ApiReply | null): boolean {
+  return isChange(request) && reply?.kind !== "not-controller" && reply?.kind !== "not-formatted";
 }
 
 /** Whether a refusal leaves the outcome open: leadership or time ran out while the write was pending. */

@@ -8,6 +8,7 @@ import type {
   Consistency,
   MetadataRead,
   Precondition,
+  SurveyRead,
   WriteApi,
 } from "../../../src/controller/api/api.ts";
 import type { RequestedChange, VisibleOperation } from "../../../src/controller/api/operations.ts";
@@ -18,6 +19,7 @@ import type { VerificationReport } from "../../../src/controller/api/verificatio
 import type { RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
 import type { SnapshotId } from "../../../src/raft/storage/snapshot-store.ts";
 import type { AuthorizedAction } from "../../../src/state/acls/authorizer.ts";
+import type { MaintenanceChange } from "../../../src/state/brokers/decide-maintenance.ts";
 import type { Access } from "../auth/access.ts";
 import { secretHash } from "../auth/bearer.ts";
 import { hostOrLoopback } from "../auth/request-identity.ts";
@@ -87,6 +89,17 @@ export class QuorumClient {
     consistency: Consistency = this.request.consistency,
   ): Promise<ResultOf<R["what"]>> {
     return (await this.#readAs(this.#requireIdentity(), read, consistency)).result;
+  }
+
+  /** The parts of a survey, all at the offset of the previous read of this request. */
+  async *survey<R extends SurveyRead>(first: R): AsyncGenerator<ResultOf<R["what"]>> {
+    this.request.pinReadOffset();
+    let { from }: SurveyRead = first;
+    do {
+      const part: ResultOf<SurveyRead["what"]> = await this.read<SurveyRead>({ ...first, from });
+      yield part as ResultOf<R["what"]>;
+      from = part.next;
+    } while (from !== null);
   }
 
   /** Like `read`, with the key under which the gateway caches what it derives from the result. */
@@ -234,6 +247,12 @@ export class QuorumClient {
   transferLeadership(controllerId: number): Promise<Reply<"leadership">> {
     const sender = this.#requireIdentity();
     return this.#call({ kind: "transfer-leadership", sender, controllerId }, "leadership");
+  }
+
+  /** A retry has no further effect, so no idempotency key is needed. */
+  changeMaintenance(change: MaintenanceChange): Promise<Reply<"maintenance-changed">> {
+    const sender = this.#requireIdentity();
+    return this.#call({ kind: "change-maintenance", sender, change }, "maintenance-changed");
   }
 
   /** Reads a part of a snapshot. To be called after `authenticate`. */

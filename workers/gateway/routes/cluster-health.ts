@@ -1,14 +1,18 @@
 /** Routes that count brokers, topics and partitions, and that list the partitions in a state. */
 
 import * as v from "valibot";
-import { sumCounts } from "../../../src/state/table/cluster-counts.ts";
+import { SeededMap } from "../../../src/base/seeded-keys.ts";
+import { type ClusterCounts, sumCounts } from "../../../src/state/table/cluster-counts.ts";
+import { notFound } from "../http/kafka-error.ts";
+import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { readVisible } from "../quorum/read-visible.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { booleanText, oneOf } from "../routing/input.ts";
-import { consistencyQuery, pageOf, pageQuery } from "../routing/parameters.ts";
+import { brokerId, consistencyQuery, pageOf, pageQuery } from "../routing/parameters.ts";
 import { partitionJson } from "../routing/presentation.ts";
 import { DESCRIBE_CLUSTER, type Route, route } from "../routing/route.ts";
 import { CLUSTER_SCHEMAS } from "../schemas/cluster-schemas.ts";
+import { RESTART_SCHEMAS } from "../schemas/restart-schemas.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
 
 const getCounts = route({
@@ -46,6 +50,7 @@ const getCounts = route({
       is_partial: next !== null,
       offline_partitions: counts.offlinePartitions,
       under_replicated_partitions: counts.underReplicatedPartitions,
+      ...(await countByMinIsr(call.quorumClient, counts, call.query.allow_partial)),
       non_preferred_leader_partitions: counts.imbalancedPartitions - counts.offlinePartitions,
       reassigning_partitions: counts.reassigningPartitions,
       active_brokers: active.length,
@@ -55,8 +60,69 @@ const getCounts = route({
   },
 });
 
+async function countByMinIsr(
+  quorumClient: QuorumClient,
+  marked: ClusterCounts,
+  allowsPartial: boolean,
+) {
+  const sums = { at_min_isr_partitions: 0, under_min_isr_partitions: 0 };
+  if (marked.underReplicatedPartitions + marked.reassigningPartitions === 0) return sums;
+  for await (const { counts, next } of quorumClient.survey({
+    what: "min-isr-counts",
+    from: null,
+  })) {
+    if (next !== null && allowsPartial)
+      return { at_min_isr_partitions: null, under_min_isr_partitions: null };
+    sums.at_min_isr_partitions += counts["at-min-isr"];
+    sums.under_min_isr_partitions += counts["under-min-isr"];
+  }
+  return sums;
+}
+
+const NO_REPLICAS = { replicas: 0, leaders: 0, preferred_leaders: 0, out_of_sync_replicas: 0 };
+
+const getReplicaCounts = route({
+  method: "GET",
+  path: `${CLUSTER}/replica-counts`,
+  operationId: "getReplicaCounts",
+  tag: "Brokers",
+  summary: "Count the replicas and leaderships of brokers",
+  description: "Reads every partition, or with broker_id those of one broker.",
+  query: { broker_id: v.optional(brokerId), ...consistencyQuery },
+  responses: { 200: { description: "The counts.", schema: RESTART_SCHEMAS.KafkaReplicaCounts } },
+  permission: DESCRIBE_CLUSTER,
+  async handle(call) {
+    const { broker_id: id = null } = call.query;
+    const brokers = (await call.quorumClient.read({ what: "brokers" })).brokers
+      .filter((broker) => id === null || broker.brokerId === id)
+      .map((broker) => ({ broker_id: broker.brokerId, rack: broker.rack, ...NO_REPLICAS }));
+    if (id !== null && brokers.length === 0) throw notFound(`Broker ${id} cannot be found.`);
+    const byId = new SeededMap(brokers.map((broker) => [broker.broker_id, broker] as const));
+    let rackViolations = 0;
+    const parts = call.quorumClient.survey({ what: "replica-counts", brokerId: id, from: null });
+    for await (const part of parts) {
+      rackViolations += part.rackViolations;
+      for (const counts of part.brokers) {
+        const sums = byId.get(counts.brokerId);
+        if (sums === undefined) continue;
+        sums.replicas += counts.replicas;
+        sums.leaders += counts.leaders;
+        sums.preferred_leaders += counts.preferredLeaders;
+        sums.out_of_sync_replicas += counts.outOfSyncReplicas;
+      }
+    }
+    return call.ok({
+      ...call.links.singleton("KafkaReplicaCounts", "replica-counts"),
+      brokers,
+      rack_violations: rackViolations,
+    });
+  },
+});
+
 const MARKS = {
   offline: "leaderless",
+  under_min_isr: "under-min-isr",
+  at_min_isr: "at-min-isr",
   under_replicated: "under-replicated",
   non_preferred_leader: "imbalanced",
   reassigning: "reassigning",
@@ -70,7 +136,7 @@ const listByState = route({
   tag: "Topics",
   summary: "List the partitions of all topics that are in a state",
   description:
-    "under_replicated and non_preferred_leader exclude offline partitions. elr selects those with an ELR or a last known ELR.",
+    "under_min_isr, at_min_isr, under_replicated and non_preferred_leader exclude offline partitions. at_min_isr selects only under-replicated ones. elr selects those with an ELR or a last known ELR.",
   query: {
     state: oneOf(Object.keys(MARKS) as (keyof typeof MARKS)[]),
     ...pageQuery(1000),
@@ -98,4 +164,4 @@ const listByState = route({
   },
 });
 
-export const clusterHealthRoutes: readonly Route[] = [getCounts, listByState];
+export const clusterHealthRoutes: readonly Route[] = [getCounts, getReplicaCounts, listByState];

@@ -1,6 +1,6 @@
 /** Routes that list and describe partitions and their replicas. */
 
-import type { PartitionState } from "../../../src/state/model/metadata-view.ts";
+import type { DescribedPartition } from "../../../src/controller/api/read-result.ts";
 import { kafkaError, notFound } from "../http/kafka-error.ts";
 import {
   brokerId,
@@ -26,7 +26,7 @@ const partitionParams = { topic_name: topicName, partition_id: partitionId };
 interface Found {
   readonly topic: string;
   readonly index: number;
-  readonly partition: PartitionState;
+  readonly partition: DescribedPartition;
 }
 
 /** Reads the partition of a path; throws 404 for an unknown one. */

@@ -1,5 +1,6 @@
 /** Converts metadata to the JSON of Confluent's REST API v3 and of Quorate's additions to it. */
 
+import type { DescribedPartition } from "../../../src/controller/api/read-result.ts";
 import type {
   BrokerState,
   ControllerState,
@@ -149,6 +150,7 @@ export function bareBroker(broker: BrokerState) {
     incarnation_id: broker.incarnationId,
     is_fenced: broker.fenced,
     is_in_controlled_shutdown: broker.inControlledShutdown,
+    ...(broker.maintenance && { maintenance: broker.maintenance }),
     listeners: listenersJson(broker.endpoints),
     features: featuresJson(broker.features),
     log_dirs: broker.logDirs,
@@ -191,7 +193,12 @@ export function topicJson(links: Links, topic: TopicFacts) {
   };
 }
 
-export function partitionJson(links: Links, topic: string, index: number, state: PartitionState) {
+export function partitionJson(
+  links: Links,
+  topic: string,
+  index: number,
+  state: DescribedPartition,
+) {
   const steps: Step[] = [
     ["topics", topic],
     ["partitions", index],
@@ -210,6 +217,7 @@ export function partitionJson(links: Links, topic: string, index: number, state:
     partition_epoch: state.partitionEpoch,
     replica_ids: state.replicas,
     isr: state.isr,
+    ...(state.minIsrState && { min_isr_state: state.minIsrState.replaceAll("-", "_") }),
     elr: state.elr,
     adding_replicas: state.addingReplicas,
     removing_replicas: state.removingReplicas,

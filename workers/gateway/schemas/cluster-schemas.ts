@@ -2,6 +2,7 @@
 
 import * as v from "valibot";
 import { FAULT_NAMES } from "../../../src/controller/api/faults.ts";
+import { MAINTENANCE_STATES } from "../../../src/state/model/metadata-view.ts";
 import {
   authorizedOperations,
   Cause,
@@ -14,6 +15,12 @@ import {
   VoterSetChange,
 } from "./common-schemas.ts";
 
+const minIsrCount = v.pipe(
+  v.nullable(count),
+  v.description(
+    "Without offline partitions. Null only with allow_partial, if more than 1,000 partitions are under-replicated or reassigning.",
+  ),
+);
 const levels = v.record(v.string(), int);
 const endpoint = v.strictObject({ controller_id: int, host: v.string(), port: int });
 const election = v.strictObject({
@@ -71,6 +78,14 @@ const KafkaBroker = item("KafkaBroker", {
   incarnation_id: v.string(),
   is_fenced: v.boolean(),
   is_in_controlled_shutdown: v.boolean(),
+  maintenance: v.optional(
+    v.pipe(
+      v.strictObject({ state: v.picklist(MAINTENANCE_STATES), holder: v.string() }),
+      v.description(
+        "Absent without a maintenance. The broker can be stopped in the state drained.",
+      ),
+    ),
+  ),
   listeners: v.array(listener),
   features: v.array(featureRange),
   heartbeat_age_ms: v.optional(
@@ -288,6 +303,8 @@ export const CLUSTER_SCHEMAS = {
     ),
     offline_partitions: count,
     under_replicated_partitions: withoutOffline,
+    at_min_isr_partitions: minIsrCount,
+    under_min_isr_partitions: minIsrCount,
     non_preferred_leader_partitions: withoutOffline,
     reassigning_partitions: count,
     active_brokers: count,

@@ -36,6 +36,14 @@ const KafkaPartition = item("KafkaPartition", {
   partition_epoch: int,
   replica_ids: ids,
   isr: ids,
+  min_isr_state: v.optional(
+    v.pipe(
+      v.picklist(["at_min_isr", "under_min_isr"]),
+      v.description(
+        "Present if the partition has a leader, and its ISR is incomplete and not above min.insync.replicas.",
+      ),
+    ),
+  ),
   elr: ids,
   adding_replicas: ids,
   removing_replicas: ids,

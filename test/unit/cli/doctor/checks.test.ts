@@ -14,6 +14,20 @@ const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 const MOVE = "Move a voter: `quorate voter replace <id> <new id> --region <region>`.";
 
+const PARTITIONS = {
+  counts: {
+    partitions: 9,
+    offline_partitions: 0,
+    under_min_isr_partitions: 0,
+    at_min_isr_partitions: 0,
+  },
+  brokers: [
+    { broker_id: 11, rack: "a" },
+    { broker_id: 12, rack: "b" },
+  ],
+  rackViolations: 0,
+};
+
 interface Changes extends Partial<Omit<Facts, "diagnostics">> {
   readonly diagnostics?: Partial<Diagnostics>;
   /** The data centre of each voter, whose ids begin at 1. */
@@ -51,6 +65,7 @@ function factsOf(changes: Changes = {}): Facts {
       controllerIds: [],
     },
     backupFiles: null,
+    partitions: PARTITIONS,
     maxBackupAgeMs: 26 * HOUR_MS,
     ...changes,
     diagnostics: {
@@ -92,13 +107,19 @@ test("a sound cluster passes every check, and each line shows what was observed"
     "ok        certificates  1 read; first, the key expires in 30 days",
     "ok        backup        the newest in R2 is 60 min old",
     "ok        access        tokens required, with authorizer",
+    "ok        partitions    9 partitions on 2 brokers",
+    "ok        racks         2 racks",
     "",
-    "9 ok",
+    "11 ok",
   ]);
 });
 
 test("without measurements no check that needs them passes, and each gives the reason", () => {
-  const report = reportOf({ ...factsOf(), diagnostics: new Missing("Too old.") });
+  const report = reportOf({
+    ...factsOf(),
+    diagnostics: new Missing("Too old."),
+    partitions: new Missing("Too old."),
+  });
   expect(report.status).toBe("unknown");
   expect(report.checks.slice(1)).toEqual(
     CHECK_NAMES.slice(1).map((name) => ({
@@ -294,4 +315,26 @@ test.each<[string, Changes]>([
   ],
 ])("open access is reported with the words %s", (words, changes) => {
   expect(check("access", changes)).toEqual(["warning", expect.stringContaining(words)]);
+});
+
+test.each([
+  ["offline", "critical"],
+  ["under-min-isr", "critical"],
+  ["at-min-isr", "warning"],
+])("partitions in the state %s give the status %s", (state, status) => {
+  const counts = { ...PARTITIONS.counts, [`${state.replaceAll("-", "_")}_partitions`]: 2 };
+  expect(check("partitions", { partitions: { ...PARTITIONS, counts } })).toEqual([
+    status,
+    expect.stringMatching(`^2 partitions are .* --state ${state}`),
+  ]);
+});
+
+test("a broker in maintenance is reported with its holder", () => {
+  const brokers = [
+    { broker_id: 11, rack: null, maintenance: { state: "drained", holder: "ci" } },
+  ] as const;
+  expect(check("partitions", { partitions: { ...PARTITIONS, brokers } })).toEqual([
+    "warning",
+    expect.stringContaining("Broker 11 is in maintenance for ci (drained)."),
+  ]);
 });

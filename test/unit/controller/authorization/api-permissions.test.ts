@@ -101,6 +101,18 @@ const READS: RequiredAcls = {
   ],
   image: [{ what: "image", page: ALL }, clusterAcl(CLUSTER_ACTION), OF_CLUSTER],
   counts: [{ what: "counts", after: null }, clusterAcl(DESCRIBE), OF_CLUSTER],
+  "min-isr-counts": [{ what: "min-isr-counts", from: null }, clusterAcl(DESCRIBE), OF_CLUSTER],
+  "replica-counts": [
+    { what: "replica-counts", brokerId: null, from: null },
+    clusterAcl(DESCRIBE),
+    OF_CLUSTER,
+  ],
+  "absent-brokers": [{ what: "absent-brokers" }, clusterAcl(DESCRIBE), OF_CLUSTER],
+  "stop-risks": [
+    { what: "stop-risks", brokerIds: [1, 2], absentIds: [], from: null },
+    clusterAcl(DESCRIBE),
+    OF_CLUSTER,
+  ],
   heartbeats: [{ what: "heartbeats" }, clusterAcl(DESCRIBE), OF_CLUSTER],
   "voter-sets": [{ what: "voter-sets", page: ALL }, clusterAcl(DESCRIBE), OF_CLUSTER],
   elections: [{ what: "elections", page: ALL }, clusterAcl(DESCRIBE), OF_CLUSTER],

@@ -148,3 +148,32 @@ test("a verification compares the Quorate voters, and names the Apache voter", (
     [apache]: "It is an Apache controller, which computes no digest.",
   });
 });
+
+test.each(["leads", "follows"])(
+  "while an Apache voter %s, the stop check works and maintenance is refused with advice",
+  (role) => {
+    const cluster = new StandIns();
+    const [leader, follower] = cluster.byRole;
+    const [apache, asked] = role === "leads" ? [leader, follower] : [follower, leader];
+    const { brokerId } = cluster.parts(leader).metadata.view().brokers()[0]!;
+    cluster.createTopic("single", leader);
+    cluster.replace([apache]);
+    const read = { what: "stop-risks", brokerIds: [brokerId], absentIds: [], from: null } as const;
+    expect(cluster.api(asked, { kind: "read", sender: ANONYMOUS, read })).toMatchObject({
+      result: { risks: [{ topic: "single", effect: "offline" }] },
+    });
+    const change = {
+      what: "enable",
+      brokerId,
+      holder: "h",
+      allowsUnavoidable: true,
+      isForced: true,
+    } as const;
+    expect(
+      cluster.api(asked, { kind: "change-maintenance", sender: ANONYMOUS, change }),
+    ).toMatchObject({
+      error: "POLICY_VIOLATION",
+      message: expect.stringMatching(/Apache.*ok-to-stop/),
+    });
+  },
+);

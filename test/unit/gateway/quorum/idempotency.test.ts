@@ -279,6 +279,8 @@ test("routes for changes support Idempotency-Key or give a reason", () => {
     "createSnapshot",
     "decommissionBroker",
     "decommissionBrokers",
+    "disableMaintenance",
+    "enableMaintenance",
     "finishRestore",
     "pauseOperation",
     "produceRecord",

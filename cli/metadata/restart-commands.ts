@@ -1,0 +1,314 @@
+// `quorate broker ok-to-stop` and `quorate broker maintenance`: restart brokers without failing producers.
+
+import { randomBytes } from "node:crypto";
+import { hostname } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Command } from "commander";
+import { explain } from "../../host/output/explain.ts";
+import type { StopQuery } from "../../src/client/areas/brokers.ts";
+import { NOT_POSSIBLE_YET } from "../../src/client/areas/quorum.ts";
+import type { KafkaStopCheck, QuorateClient } from "../../src/client/quorate-client.ts";
+import { brokerList, capitalized, counted } from "../../src/client/sentences/words.ts";
+import { integerOf } from "../command/arguments.ts";
+import { addClientCommand, run } from "../command/client-command.ts";
+import {
+  CommandError,
+  ExitStatus,
+  exitStatusOf,
+  requestErrorOf,
+  usageError,
+} from "../command/exit-status.ts";
+import { changeOutput, listOutput, note, type Output } from "../command/output.ts";
+
+/** The brokers must not stop now, or `--timeout` has passed. */
+const NOT_YET_STATUS = 2;
+const UNAVOIDABLE_STATUS = 3;
+const POLL_MS = 500;
+const MAX_PRINTED = 20;
+
+interface RestartOptions {
+  readonly rack?: string;
+  readonly holder?: string;
+  readonly allowUnavoidable?: boolean;
+  readonly force?: boolean;
+  readonly wait?: boolean;
+  /** In seconds. */
+  readonly timeout?: number;
+}
+
+/** The result of one attempt, with the exit status of the command if it ends there. */
+interface Attempt extends Output {
+  readonly status: 0 | typeof NOT_YET_STATUS | typeof UNAVOIDABLE_STATUS;
+}
+
+export function addRestartCommands(broker: Command): void {
+  const unavoidable = [
+    "--allow-unavoidable",
+    "accept the effect on partitions that have too few other replicas",
+  ] as const;
+  const timeout = [
+    "--timeout <seconds>",
+    "end --wait after this time (default: never)",
+    integerOf,
+  ] as const;
+  addClientCommand(
+    broker,
+    "ok-to-stop",
+    "check that no partition would go offline or below min ISR",
+  )
+    .argument(
+      "[id...]",
+      "node ids of the brokers that would stop together",
+      (text, ids: number[] = []) => [...ids, integerOf(text)],
+    )
+    .option("--rack <name>", "check all brokers of this rack")
+    .option(...unavoidable)
+    .option("--wait", "wait until the brokers can stop")
+    .option(...timeout)
+    .action(run(okToStop));
+  const maintenance = broker.command("maintenance").description("reserve a broker for a restart");
+  addClientCommand(
+    maintenance,
+    "enable",
+    "check and reserve a broker, and move its leaderships away",
+  )
+    .argument("<id>", "node id of the broker", integerOf)
+    .option("--holder <name>", "name of the reservation, unique to this script (default: random)")
+    .option(...unavoidable)
+    .option("--force", "skip the check, for example to take the leaderships from a failing broker")
+    .option("--wait", "wait for the reservation, and then until the broker can stop")
+    .option(...timeout)
+    .action(run(enableMaintenance));
+  addClientCommand(maintenance, "disable", "return the leaderships once the broker is in sync")
+    .argument("<id>", "node id of the broker", integerOf)
+    .option("--holder <name>", "refuse if the reservation has another name")
+    .option("--force", "end the maintenance although the broker is not in sync")
+    .option("--wait", "wait until the maintenance has ended")
+    .option(...timeout)
+    .action(run(disableMaintenance));
+}
+
+async function okToStop(
+  client: QuorateClient,
+  ids: readonly number[],
+  options: RestartOptions,
+): Promise<Output> {
+  const { rack, allowUnavoidable } = options;
+  if ((ids.length === 0) === (rack === undefined))
+    throw usageError("Name either the ids of brokers, or a rack with --rack.");
+  const query = { brokers: rack === undefined ? ids : undefined, rack, allowUnavoidable };
+  const startedMs = performance.now();
+  return runAttempts(options, [() => checkSince(client, query, startedMs)]);
+}
+
+async function enableMaintenance(
+  client: QuorateClient,
+  id: number,
+  options: RestartOptions,
+): Promise<Output> {
+  const {
+    holder = `${hostname()}-${randomBytes(4).toString("hex")}`,
+    allowUnavoidable,
+    force,
+  } = options;
+  const query = { brokers: [id], allowUnavoidable };
+  const fields = { broker_id: id, holder };
+  const startedMs = performance.now();
+  let wasRefused = false;
+  async function reserve(): Promise<Attempt> {
+    // The check of a reservation delays other changes, so a waiting command repeats only the read.
+    const before = wasRefused && !force ? await check(client, query) : null;
+    if (before !== null && before.status !== 0) return before;
+    try {
+      await client.brokers.enableMaintenance(id, {
+        holder,
+        allow_unavoidable: allowUnavoidable,
+        force,
+      });
+      return said(
+        0,
+        `Reserved broker ${id} for ${holder}. Its leaderships are moving to other brokers.`,
+        fields,
+      );
+    } catch (error) {
+      if (requestErrorOf(error)?.errorCode !== NOT_POSSIBLE_YET) throw error;
+      wasRefused = true;
+      const after = force ? null : await check(client, query);
+      return after !== null && after.status !== 0
+        ? after
+        : said(NOT_YET_STATUS, explain(error), fields);
+    }
+  }
+  async function awaitDrained(): Promise<Attempt> {
+    const { maintenance } = (await client.brokers.get(id)).value;
+    const state = maintenance?.holder === holder ? maintenance.state : null;
+    if (state === "draining")
+      return said(
+        NOT_YET_STATUS,
+        `Broker ${id} is reserved, but not all brokers know the new leaders yet.`,
+        fields,
+      );
+    if (state !== "drained")
+      throw new CommandError(
+        `Another client has disabled the maintenance of broker ${id}. Do not stop it.`,
+        ExitStatus.REFUSED,
+      );
+    if (force) return said(0, `Broker ${id} is in maintenance for ${holder}.`, fields);
+    // Another broker may have failed since the reservation.
+    const last = await checkSince(client, query, startedMs);
+    return last.status === 0
+      ? {
+          ...last,
+          ...said(0, `Broker ${id} is in maintenance for ${holder}, and can stop.`, fields),
+        }
+      : last;
+  }
+  return runAttempts(options, options.wait ? [reserve, awaitDrained] : [reserve]);
+}
+
+async function disableMaintenance(
+  client: QuorateClient,
+  id: number,
+  options: RestartOptions,
+): Promise<Output> {
+  const fields = { broker_id: id };
+  const pending = `Broker ${id} leaves maintenance when it runs and is in sync. Then its leaderships return.`;
+  const ended = said(0, `The maintenance of broker ${id} has ended.`, fields);
+  let { holder } = options;
+  async function release(): Promise<Attempt> {
+    const { maintenance } = (
+      await client.brokers.disableMaintenance(id, { holder, force: options.force })
+    ).value;
+    holder = maintenance?.holder;
+    if (maintenance === undefined) return said(0, `Broker ${id} is not in maintenance.`, fields);
+    return maintenance.state === "recovering" ? said(0, pending, fields) : ended;
+  }
+  async function awaitEnd(): Promise<Attempt> {
+    const { maintenance } = (await client.brokers.get(id)).value;
+    // Another script may have reserved the broker already.
+    return maintenance === undefined || maintenance.holder !== holder
+      ? ended
+      : said(NOT_YET_STATUS, pending, fields);
+  }
+  return runAttempts(options, options.wait ? [release, awaitEnd] : [release]);
+}
+
+/** Runs the stages until one fails, and sets the exit status. With `--wait` a stage is repeated while waiting can help. */
+async function runAttempts(
+  { wait, timeout }: RestartOptions,
+  stages: readonly (() => Promise<Attempt>)[],
+): Promise<Output> {
+  if (timeout !== undefined && !wait) throw usageError("--timeout needs --wait.");
+  const endMs = wait ? performance.now() + 1000 * (timeout ?? Number.POSITIVE_INFINITY) : 0;
+  let last = said(0, "", {});
+  for (const stage of stages) if (last.status === 0) last = await repeatUntil(endMs, stage);
+  if (last.status !== 0) process.exitCode = last.status;
+  return last;
+}
+
+/** Outlasts an election of the controllers, and prints each new reason for waiting. */
+async function repeatUntil(endMs: number, stage: () => Promise<Attempt>): Promise<Attempt> {
+  for (let printed = ""; ; ) {
+    const startedMs = performance.now();
+    const attempt = await stage().catch((error) => {
+      const status = exitStatusOf(error);
+      const isTemporary =
+        status === ExitStatus.UNAVAILABLE || status === ExitStatus.OUTCOME_UNKNOWN;
+      if (!isTemporary || performance.now() >= endMs) throw error;
+      return said(NOT_YET_STATUS, explain(error), {});
+    });
+    const nowMs = performance.now();
+    if (attempt.status !== NOT_YET_STATUS || nowMs >= endMs) return attempt;
+    const [reason = ""] = attempt.lines;
+    if (reason !== printed) note(`Waiting. ${reason}`);
+    printed = reason;
+    // The check of a large cluster must not keep a controller busy.
+    await sleep(Math.min(Math.max(POLL_MS, nowMs - startedMs), endMs - nowMs));
+  }
+}
+
+/** Passes only on heartbeats from after `sinceMs`, because a broker that was killed just before is still in its ISRs. */
+async function checkSince(
+  client: QuorateClient,
+  query: StopQuery,
+  sinceMs: number,
+): Promise<Attempt> {
+  for (; ; await sleep(POLL_MS)) {
+    const elapsedMs = performance.now() - sinceMs;
+    const attempt = await check(client, query);
+    if (attempt.status !== 0 || attempt.value.age_ms <= elapsedMs) return attempt;
+  }
+}
+
+async function check(
+  client: QuorateClient,
+  query: StopQuery,
+): Promise<Attempt & { readonly value: KafkaStopCheck }> {
+  const { value } = await client.brokers.checkStop(query);
+  const lines = [verdictOf(value), ...riskLines(value)];
+  const notes = value.has_min_isr_default ? [] : [UNKNOWN_DEFAULT];
+  if (value.unavoidable_partitions === 0 || query.allowUnavoidable)
+    return { value, lines, notes, status: value.is_ok ? 0 : NOT_YET_STATUS };
+  notes.push(
+    `Waiting does not help ${counted(value.unavoidable_partitions, "partition")} with too few other replicas. Add replicas with \`quorate topic alter --replication-factor\`, or accept the effect with --allow-unavoidable.`,
+  );
+  return { value, lines, notes, status: UNAVOIDABLE_STATUS };
+}
+
+const UNKNOWN_DEFAULT =
+  "Topics without min.insync.replicas were checked against 1. If the files of the brokers have another value, set it with `quorate config set --broker-defaults`.";
+
+const ABSENCES = {
+  maintenance: "is in maintenance",
+  fenced: "is fenced",
+  stopping: "is stopping",
+  silent: "has missed its heartbeats",
+};
+
+function verdictOf(result: KafkaStopCheck): string {
+  const { offline_partitions: offline, under_min_isr_partitions: under } = result;
+  const subject = capitalized(brokerList(result.broker_ids));
+  if (offline + under === 0) return `${subject} can stop.`;
+  const effects = `${counted(offline, "partition")} would go offline, and ${under} below min ISR`;
+  if (result.is_ok) return `${subject} can stop, although ${effects}.`;
+  const absences = result.absent_brokers.map(
+    ({ broker_id: id, reason, holder }) =>
+      ` Broker ${id} ${ABSENCES[reason]}${reason === "maintenance" ? ` for ${holder}` : ""}.`,
+  );
+  return `${subject} must not stop: ${effects}.${absences.join("")}`;
+}
+
+function riskLines(result: KafkaStopCheck): string[] {
+  const total = result.offline_partitions + result.under_min_isr_partitions;
+  if (total === 0) return [];
+  const worstFirst = result.partitions.toSorted(
+    (a, b) => a.remaining_isr.length - b.remaining_isr.length,
+  );
+  const printed = worstFirst.slice(0, MAX_PRINTED);
+  const { lines } = listOutput(
+    printed,
+    {
+      TOPIC: (one) => one.topic_name,
+      PARTITION: (one) => one.partition_id,
+      REPLICAS: (one) => one.replica_ids.join(),
+      ISR: (one) => one.isr.join(),
+      REMAINING: (one) => one.remaining_isr.join() || "-",
+      "MIN ISR": (one) => one.min_isr ?? "-",
+      EFFECT: (one) =>
+        `${one.effect === "offline" ? "offline" : "under min ISR"}${one.is_unavoidable ? ", unavoidable" : ""}`,
+    },
+    "You may not describe their topics.",
+  );
+  const rest = total - printed.length;
+  return [
+    "",
+    ...lines,
+    ...(rest > 0
+      ? [`${rest} more. --json names ${result.partitions.length} of all ${total}.`]
+      : []),
+  ];
+}
+
+function said(status: Attempt["status"], message: string, fields: object): Attempt {
+  return { ...changeOutput(message, fields), status };
+}

@@ -1,0 +1,148 @@
+/** Reads that pass over many partitions. The gateway adds up their parts, so that other reads do not wait for the whole pass. */
+
+import { SeededMap } from "../../base/seeded-keys.ts";
+import type { Steps } from "../../base/steps.ts";
+import { Operation } from "../../protocol/acl-vocabulary.ts";
+import type { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
+import { absentBrokers, StopCheck } from "../../state/brokers/stop-check.ts";
+import { ConfigSource, effectiveTopicConfigs } from "../../state/configs/effective-config.ts";
+import type {
+  MetadataView,
+  PartitionAt,
+  PartitionPosition,
+} from "../../state/model/metadata-view.ts";
+import { MIN_ISR_CONFIG, MinIsr, searchIncompleteIsrs } from "../../state/partitions/min-isr.ts";
+import { searchPartitions } from "../../state/partitions/partition-steps.ts";
+import { finalReplicas, rackViolationTest } from "../../state/planning/rack-spread.ts";
+import type { ReadOf, SurveyRead } from "../api/api.ts";
+import {
+  MAX_NAMED_RISKS,
+  type NamedRisk,
+  type ReadResult,
+  type ReplicaCounts,
+} from "../api/read-result.ts";
+import { onTopic } from "../authorization/authorization.ts";
+import type { Caller } from "../authorization/caller.ts";
+import { partitionPosition, positionText } from "./page-position.ts";
+import { visibilityById } from "./read-lists.ts";
+
+/** Small, because a client that accepts partial counts waits only for this part. */
+const PARTITIONS_IN_FIRST_PART = 1000;
+const PARTITIONS_PER_PART = 10_000;
+
+type Search = (from?: PartitionPosition) => Iterable<PartitionAt | PartitionPosition | null>;
+
+export function readSurvey(
+  view: MetadataView,
+  read: SurveyRead,
+  caller: Caller,
+): Steps<ReadResult> {
+  switch (read.what) {
+    case "min-isr-counts":
+      return readMinIsrCounts(view, read.from);
+    case "replica-counts":
+      return readReplicaCounts(view, read);
+    case "stop-risks":
+      return readStopRisks(view, read, caller);
+  }
+}
+
+/** Visits the partitions of one part. Returns where the next part begins; null after the last one. */
+function* visitingPart(
+  from: string | null,
+  search: Search,
+  visit: (at: PartitionAt) => void,
+): Steps<string | null> {
+  let remaining = from === null ? PARTITIONS_IN_FIRST_PART : PARTITIONS_PER_PART;
+  for (const at of search(from === null ? undefined : partitionPosition(from))) {
+    yield;
+    if (at === null || !("partition" in at)) continue;
+    if (remaining === 0) return positionText([at.topicId, at.partitionIndex]);
+    remaining -= 1;
+    visit(at);
+  }
+  return null;
+}
+
+function* readMinIsrCounts(view: MetadataView, from: string | null): Steps<ReadResult> {
+  const minIsr = new MinIsr(view);
+  const counts = { "at-min-isr": 0, "under-min-isr": 0 };
+  const search: Search = (position) => searchIncompleteIsrs(view, position);
+  const next = yield* visitingPart(from, search, (at) => {
+    const state = minIsr.stateOf(at);
+    if (state !== null) counts[state] += 1;
+  });
+  return { what: "min-isr-counts", counts, next };
+}
+
+/** With a broker id, only the counts of that broker are complete. */
+function* readReplicaCounts(view: MetadataView, read: ReadOf<"replica-counts">): Steps<ReadResult> {
+  const byId = new SeededMap<number, ReplicaCounts>();
+  const isViolation = rackViolationTest(view);
+  let rackViolations = 0;
+  const brokerIds = read.brokerId === null ? null : [read.brokerId];
+  const search: Search = (position) => searchPartitions(view, brokerIds, position);
+  const next = yield* visitingPart(read.from, search, ({ partition }) => {
+    if (isViolation(finalReplicas(partition))) rackViolations += 1;
+    for (const brokerId of partition.replicas) {
+      const counts = byId.get(brokerId) ?? {
+        brokerId,
+        replicas: 0,
+        leaders: 0,
+        preferredLeaders: 0,
+        outOfSyncReplicas: 0,
+      };
+      if (counts.replicas === 0) byId.set(brokerId, counts);
+      counts.replicas += 1;
+      counts.leaders += Number(brokerId === partition.leader);
+      counts.preferredLeaders += Number(brokerId === partition.replicas[0]);
+      counts.outOfSyncReplicas += Number(!partition.isr.includes(brokerId));
+    }
+  });
+  return { what: "replica-counts", brokers: [...byId.values()], rackViolations, next };
+}
+
+/** The first read of a stop check. Only the active controller has `sessions`, whereas any controller can serve the further reads. */
+export function readAbsentBrokers(
+  view: MetadataView,
+  sessions: Pick<BrokerSessions, "isOverdue" | "maxHeartbeatAgeMs"> | undefined,
+  nowMs: number,
+): ReadResult {
+  const absent = absentBrokers(view, (broker) => sessions?.isOverdue(broker, nowMs) ?? false);
+  const absentIds = absent.map(({ brokerId }) => brokerId);
+  const running = view.brokers().filter(({ brokerId }) => !absentIds.includes(brokerId));
+  const agesMs = running.map((broker) => sessions?.maxHeartbeatAgeMs(broker, nowMs) ?? 0);
+  const config = effectiveTopicConfigs(view, new Map()).find(({ name }) => name === MIN_ISR_CONFIG);
+  return {
+    what: "absent-brokers",
+    absent,
+    heartbeatAgeMs: Math.ceil(Math.max(0, ...agesMs)),
+    hasMinIsrDefault: config?.configSource !== ConfigSource.DEFAULT_CONFIG,
+  };
+}
+
+function* readStopRisks(
+  view: MetadataView,
+  { brokerIds, absentIds, from }: ReadOf<"stop-risks">,
+  caller: Caller,
+): Steps<ReadResult> {
+  const permission = (operation: number) =>
+    visibilityById(view, {
+      isVisible: (topic) => caller.authorize(onTopic(operation, topic), { quiet: true }),
+    });
+  const mayDescribe = permission(Operation.DESCRIBE);
+  const mayDescribeConfigs = permission(Operation.DESCRIBE_CONFIGS);
+  const check = new StopCheck(view, brokerIds, absentIds);
+  const avoidable: NamedRisk[] = [];
+  const unavoidable: NamedRisk[] = [];
+  const search: Search = (position) => searchPartitions(view, brokerIds, position);
+  const next = yield* visitingPart(from, search, (at) => {
+    const { topicId, partitionIndex: index, partition } = at;
+    const risk = check.examine(at);
+    const named = risk?.isUnavoidable ? unavoidable : avoidable;
+    if (risk === null || named.length === MAX_NAMED_RISKS || !mayDescribe(topicId)) return;
+    const minIsr = mayDescribeConfigs(topicId) ? risk.minIsr : null;
+    named.push({ ...risk, minIsr, topic: view.topicById(topicId)?.name ?? "", index, partition });
+  });
+  return { what: "stop-risks", counts: check.counts, risks: [...avoidable, ...unavoidable], next };
+}

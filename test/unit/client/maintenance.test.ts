@@ -1,0 +1,71 @@
+/** The reservation of a broker, and the leaderships during its maintenance. */
+
+import { expect, test } from "vitest";
+import { ErrorCode } from "../../../src/base/error-code.ts";
+import { explainLeader } from "../../../src/client/sentences/history.ts";
+import { RestartCluster } from "./restart-cluster.ts";
+
+const conflict = (text: string) => ({ errorCode: 40905, message: expect.stringContaining(text) });
+
+test("a reservation excludes other holders and the brokers that its partitions need, and its holder can repeat it", async () => {
+  const { brokers } = (await RestartCluster.start()).client;
+  await brokers.enableMaintenance(11, { holder: "first" });
+  await expect(brokers.enableMaintenance(12, { holder: "second" })).rejects.toMatchObject(
+    conflict("offline (0) or below min ISR (2)"),
+  );
+  const other = { holder: "second", force: true };
+  await expect(brokers.enableMaintenance(11, other)).rejects.toMatchObject(conflict('for "first"'));
+  await expect(brokers.disableMaintenance(11, other)).rejects.toMatchObject(
+    conflict('for "first"'),
+  );
+  await brokers.enableMaintenance(11, { holder: "first" });
+  expect((await brokers.list().all()).map((one) => one.maintenance?.holder)).toEqual([
+    "first",
+    undefined,
+    undefined,
+  ]);
+});
+
+test("a killed broker stays reserved through a failover and its registration, and leads again once it is in every ISR", async () => {
+  const cluster = await RestartCluster.start();
+  const { client, gateway } = cluster;
+  const why = async () => explainLeader(await client.history.ofPartition("orders", 0).all()).text;
+  await client.brokers.enableMaintenance(11, { holder: "h" });
+  gateway.cluster.run(500);
+  expect([await cluster.stateOf(11), await cluster.leaders()]).toEqual(["draining", [12, 12]]);
+  expect(await why()).toBe(
+    "Broker 12 took over from broker 11, because broker 11 entered maintenance.",
+  );
+  await cluster.run(0);
+  expect(await cluster.stateOf(11)).toBe("drained");
+
+  cluster.running.delete(11);
+  await client.brokers.disableMaintenance(11);
+  gateway.kill(gateway.cluster.leader());
+  await cluster.run(2);
+  expect((await client.partitions.get("orders", 0)).value.isr).toEqual([11, 12, 13]);
+  expect(await cluster.stateOf(11)).toBe("recovering");
+
+  await cluster.run(10);
+  await cluster.register(11);
+  cluster.setIsr("orders", 0, [11, 12, 13]);
+  await cluster.run(2);
+  expect([await cluster.stateOf(11), await cluster.leaders()]).toEqual(["recovering", [12, 12]]);
+  cluster.setIsr("orders", 1, [11, 12, 13]);
+  await cluster.run(0);
+  expect([await cluster.stateOf(11), await cluster.leaders()]).toEqual([undefined, [11, 12]]);
+  expect(await why()).toBe(
+    "Broker 11 took over from broker 12, because broker 11 returned from maintenance.",
+  );
+});
+
+test("a broker in maintenance leads only while no other replica is in sync", async () => {
+  const cluster = await RestartCluster.start();
+  cluster.setIsr("orders", 0, [11]);
+  await cluster.client.brokers.enableMaintenance(11, { holder: "h", force: true });
+  await cluster.createTopic("new", 1, [11, 13]);
+  await cluster.client.elections.elect({ election_type: "PREFERRED" });
+  expect([await cluster.leaders(), await cluster.leaders("new")]).toEqual([[11, 12], [13]]);
+  expect(cluster.setIsr("orders", 0, [11, 13])).toBe(ErrorCode.NEW_LEADER_ELECTED);
+  expect(await cluster.leaders()).toEqual([13, 12]);
+});

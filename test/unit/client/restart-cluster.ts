@@ -1,0 +1,118 @@
+/** Three brokers in virtual time whose heartbeats and ISRs a test controls, and the commands that use them. */
+
+import { onTestFinished, vi } from "vitest";
+import { createProgram } from "../../../cli/program.ts";
+import type { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { LiveGateway, WITH_AUTHORIZER } from "../gateway/live-gateway.ts";
+import { liveClient } from "./live-client.ts";
+
+const RACKS: Readonly<Record<number, string>> = { 11: "a", 12: "a", 13: "b" };
+
+export class RestartCluster {
+  readonly gateway: LiveGateway;
+  readonly client: QuorateClient;
+  /** The epochs of the brokers that send heartbeats. */
+  readonly running = new Map<number, number>();
+
+  private constructor(gateway: LiveGateway) {
+    this.gateway = gateway;
+    this.client = liveClient(gateway).client;
+  }
+
+  /** Creates the topic orders with min ISR 2. Broker 11 leads its first partition, and broker 12 the second. */
+  static async start(): Promise<RestartCluster> {
+    const properties = {
+      ...WITH_AUTHORIZER,
+      "super.users": "User:admin;User:ANONYMOUS",
+      "auto.leader.rebalance.enable": "false",
+    };
+    const cluster = new RestartCluster(await LiveGateway.secured(5, { properties }));
+    for (const id of [11, 12, 13]) await cluster.register(id);
+    await cluster.createTopic("orders", 2, [11, 12, 13], [12, 11, 13]);
+    await cluster.run(0);
+    return cluster;
+  }
+
+  async register(id: number): Promise<void> {
+    const listeners = [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092 }];
+    const { value } = await this.client.brokers.register({
+      broker_id: id,
+      listeners,
+      rack: RACKS[id],
+    });
+    this.running.set(id, value.broker_epoch);
+    await this.run(0);
+  }
+
+  async createTopic(name: string, minIsr: number, ...replicas: number[][]): Promise<void> {
+    await this.client.topics.create({
+      topic_name: name,
+      replicas_assignments: Object.fromEntries(replicas.entries()),
+      configs: [{ name: "min.insync.replicas", value: String(minIsr) }],
+    });
+  }
+
+  /** Advances the time, with heartbeats at the start and after every two seconds. */
+  async run(seconds: number): Promise<void> {
+    for (let elapsed = 0; elapsed <= seconds; elapsed += 2) {
+      const current_metadata_offset = this.#view().offset;
+      for (const [id, broker_epoch] of this.running)
+        await this.client.brokers.heartbeat(id, { broker_epoch, current_metadata_offset });
+      this.gateway.cluster.run(elapsed < seconds ? 2000 : 300);
+    }
+  }
+
+  /** Sends an ISR as the leader of the partition. Returns the error code. */
+  setIsr(topic: string, partitionIndex: number, isr: readonly number[]): number | undefined {
+    const { cluster } = this.gateway;
+    const { topicId } = this.#view().topicByName(topic)!;
+    const { leader, leaderEpoch, partitionEpoch } = this.#view().partition(
+      topicId,
+      partitionIndex,
+    )!;
+    const newIsrWithEpochs = isr.map((brokerId) => ({ brokerId, brokerEpoch: -1n }));
+    const { topics } = cluster.connect(cluster.leader()).call("alterPartition", {
+      brokerId: leader,
+      brokerEpoch: BigInt(this.running.get(leader)!),
+      topics: [
+        {
+          topicId,
+          partitions: [{ partitionIndex, leaderEpoch, partitionEpoch, newIsrWithEpochs }],
+        },
+      ],
+    });
+    return topics[0]?.partitions[0]?.errorCode;
+  }
+
+  async leaders(topic = "orders"): Promise<number[]> {
+    return (await this.client.partitions.list(topic).all()).map(({ leader_id }) => leader_id);
+  }
+
+  async stateOf(id: number): Promise<string | undefined> {
+    return (await this.client.brokers.get(id)).value.maintenance?.state;
+  }
+
+  /** Runs a command in this process. Returns its exit status, followed by the lines of its standard output. */
+  async command(line: string): Promise<(string | number)[]> {
+    const lines: string[] = [];
+    const spies = [
+      vi.spyOn(console, "log").mockImplementation((text) => lines.push(text)),
+      vi.spyOn(console, "error").mockImplementation(() => undefined),
+      vi
+        .spyOn(globalThis, "fetch")
+        .mockImplementation((url, init) => this.gateway.raw(String(url), init)),
+    ];
+    onTestFinished(() => {
+      for (const spy of spies) spy.mockRestore();
+    });
+    await createProgram().parseAsync(line.split(" "), { from: "user" });
+    const status = process.exitCode ?? 0;
+    process.exitCode = undefined;
+    return [status, ...lines];
+  }
+
+  #view() {
+    const { cluster } = this.gateway;
+    return cluster.parts(cluster.leader()).metadata.view();
+  }
+}
