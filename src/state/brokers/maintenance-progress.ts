@@ -15,7 +15,7 @@ import {
   type PartitionPosition,
   type PartitionState,
 } from "../model/metadata-view.ts";
-import { isActive, isDirectoryOnline } from "../partitions/leader-election.ts";
+import { isActive } from "../partitions/leader-election.ts";
 import { partitionChange } from "../partitions/partition-change.ts";
 import { partitionStep } from "../partitions/partition-steps.ts";
 import { TopicRuleCache } from "../partitions/topic-rules.ts";
@@ -119,7 +119,7 @@ export class MaintenanceProgress {
     let isFirst = true;
     for (const at of view.partitionsOfBroker(broker.brokerId, pass.from ?? undefined)) {
       pass.from = at;
-      if (isCatchingUp(view, at.partition, broker.brokerId)) return "waiting";
+      if (isCatchingUp(at.partition, broker.brokerId)) return "waiting";
       if (this.#budget.isSpent && !isFirst) return [];
       this.#budget.spend(WorkCost.PARTITION);
       isFirst = false;
@@ -149,10 +149,11 @@ export class MaintenanceProgress {
   }
 }
 
-/** False also for a replica that cannot catch up, and for one that a reassignment is still copying. */
-function isCatchingUp(view: MetadataView, partition: PartitionState, brokerId: number): boolean {
-  const { leader, isr, addingReplicas } = partition;
-  if (leader === NO_LEADER || isr.includes(brokerId) || addingReplicas.includes(brokerId))
-    return false;
-  return isDirectoryOnline(view, partition, brokerId);
+/** False in a partition without a leader, and for a replica that a reassignment is still copying. */
+function isCatchingUp(
+  { leader, replicas, isr, addingReplicas }: PartitionState,
+  brokerId: number,
+): boolean {
+  if (leader === NO_LEADER || addingReplicas.includes(brokerId)) return false;
+  return replicas.includes(brokerId) && !isr.includes(brokerId);
 }

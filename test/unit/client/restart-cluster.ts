@@ -39,6 +39,7 @@ export class RestartCluster {
       broker_id: id,
       listeners,
       rack: RACKS[id],
+      log_dirs: [`Directory${id}AAAAAAAAAAA`],
     });
     this.running.set(id, value.broker_epoch);
     await this.run(0);
