@@ -3,31 +3,75 @@
  * partition -> rack of the partition -> broker of the topic -> broker -> sink. A cost that rises with the flow evens out each layer.
  */
 
+import { Prng } from "../../base/prng.ts";
 import type { Steps } from "../../base/steps.ts";
 import { type Choice, Counts, type Distribution, type TopicRange } from "./distribution.ts";
 import { Cost, type Effort } from "./effort.ts";
 import { type FlowEdge, FlowNetwork, type FlowNode } from "./flow-network.ts";
 
-/** The candidates of all partitions that can change. It limits the network to about 3 MB. */
-const MAX_CANDIDATES = 12_000;
+/** The candidates of all partitions in one network, which then takes about 3 MB. */
+const NETWORK_CANDIDATES = 12_000;
+/** Limits the time for a larger problem, which is improved in parts. */
+const MAX_NETWORKS = 16;
+const MAX_ROUNDS = 4;
+
+/** Consecutive partitions of a topic that fit into one network. */
+interface Piece {
+  readonly topic: TopicRange;
+  readonly start: number;
+  readonly end: number;
+  candidates: number;
+}
 
 /** Each priority outweighs the lower ones, and the sums remain exact in a double. */
 const Weight = { RACK: 2 ** 44, TOPIC: 2 ** 28, TOTAL: 2 ** 8, COPY: 1 } as const;
 
-/** Changes nothing if the problem is too large. */
-export function* searchExactly(problem: Distribution, effort: Effort): Steps<void> {
-  const topics = yield* openTopics(problem, effort);
-  if (topics === null) return;
+/**
+ * Finds the optimum if the problem fits into one network. A larger problem is improved in random groups of topics, and a very large one
+ * not at all. Other groups could find further moves, so they only improve a plan that has moves anyway. Returns whether it has searched.
+ */
+export function* searchExactly(problem: Distribution, hasMoves: boolean, effort: Effort): Steps<boolean> {
+  const pieces = yield* openPieces(problem, NETWORK_CANDIDATES * (hasMoves ? MAX_NETWORKS : 1), effort);
+  if (pieces.length === 0) return false;
+  const networks = grouped(pieces).length;
+  const rounds = networks === 1 ? 1 : Math.min(MAX_NETWORKS / networks, MAX_ROUNDS);
+  const prng = Prng.fromNumber(0);
+  for (let round = 0; round < rounds; round++) {
+    prng.shuffle(pieces);
+    for (const group of grouped(pieces)) yield* optimize(problem, group, effort);
+  }
+  return true;
+}
+
+/** The pieces of a divided topic each begin a group, because a network must have a single layer for each topic. */
+function grouped(pieces: readonly Piece[]): Piece[][] {
+  const groups: Piece[][] = [];
+  let room = 0;
+  for (const piece of pieces) {
+    const isWholeTopic = piece.start === piece.topic.start && piece.end === piece.topic.end;
+    if (piece.candidates > room || !isWholeTopic) {
+      groups.push([]);
+      room = NETWORK_CANDIDATES;
+    }
+    groups.at(-1)?.push(piece);
+    room -= piece.candidates;
+  }
+  return groups;
+}
+
+/** Finds the best choices of some partitions while all others keep theirs. */
+function* optimize(problem: Distribution, pieces: readonly Piece[], effort: Effort): Steps<void> {
   const network = new FlowNetwork();
   const sink = network.addNode();
   const brokerNode = layer(network, () => sink, problem.totals, Weight.TOTAL);
   const open: { partition: number; edges: (FlowEdge | null)[] }[] = [];
-  for (const { start, end } of topics) {
+  for (const { topic, start, end } of pieces) {
     const inTopic = new Counts();
     const partitions: number[] = [];
-    for (let partition = start; partition < end; partition++) {
+    for (let partition = topic.start; partition < topic.end; partition++) {
       inTopic.addAll(problem.chosenBy(partition), 1);
-      if (isOpen(problem.choiceOf(partition))) partitions.push(partition);
+      const isInPiece = partition >= start && partition < end;
+ if (isInPiece && isOpen(problem.choiceOf(partition))) partitions.push(partition);
       effort.add(3 * Cost.REPLICA);
       if (effort.isPauseDue) yield* effort.pause();
     }
@@ -51,22 +95,28 @@ function isOpen({ size, fixed }: Choice): boolean {
   return fixed.length < size;
 }
 
-/** The topics with partitions that can change; null if they have too many candidates. */
-function* openTopics(problem: Distribution, effort: Effort): Steps<TopicRange[] | null> {
-  const topics: TopicRange[] = [];
-  let candidates = 0;
+/** The pieces with partitions that can change; none if there are too many. */
+function* openPieces(problem: Distribution, maxCandidates: number, effort: Effort): Steps<Piece[]> {
+  const pieces: Piece[] = [];
+  let total = 0;
   for (const topic of problem.topics()) {
-    const earlier = candidates;
+    let piece: Piece = { topic, ...topic, candidates: 0 };
     for (let partition = topic.start; partition < topic.end; partition++) {
       const choice = problem.choiceOf(partition);
-      if (isOpen(choice)) candidates += choice.candidates.length;
-      if (candidates > MAX_CANDIDATES) return null;
+      const candidates = isOpen(choice) ? choice.candidates.length : 0;
+      total += candidates;
+      if (total > maxCandidates || pieces.length > NETWORK_CANDIDATES) return [];
+      if (piece.candidates + candidates > NETWORK_CANDIDATES) {
+        pieces.push({ ...piece, end: partition });
+        piece = { ...piece, start: partition, candidates: 0 };
+      }
+      piece.candidates += candidates;
       effort.add(choice.size * Cost.REPLICA);
       if (effort.isPauseDue) yield* effort.pause();
     }
-    if (candidates > earlier) topics.push(topic);
+    if (piece.candidates > 0) pieces.push(piece);
   }
-  return topics;
+  return pieces;
 }
 
 type Layer = (broker: number) => FlowNode;

@@ -9,8 +9,14 @@ import type { Steps } from "../../base/steps.ts";
 import { type Choice, Counts, type Distribution, type TopicRange } from "./distribution.ts";
 import { Cost, type Effort } from "./effort.ts";
 
-/** Whether a broker may give away a replica at the cost of a copy. Moves without a cost are always allowed. */
-type DonorRule = (broker: number) => boolean;
+/** Restricts the moves that cost a copy. Other moves are always allowed. */
+interface CopyRule {
+  canGive(broker: number): boolean;
+  canTake(broker: number): boolean;
+}
+
+const NO_COPIES: CopyRule = { canGive: () => false, canTake: () => false };
+const ALL_COPIES: CopyRule = { canGive: () => true, canTake: () => true };
 
 /** The lowest priority for which a move is made. */
 type Purpose = "racks" | "topic" | "totals";
@@ -34,15 +40,31 @@ export class LocalSearch {
     this.#effort = effort;
   }
 
-  *run(): Steps<void> {
+  /** Returns whether it has made a move. */
+  *run(): Steps<boolean> {
     for (const topic of this.#problem.topics()) {
       yield* this.#count(topic);
       const moves = this.#moves;
       yield* this.#forEach(topic, (partition) => this.#satisfy(partition));
-      if (this.#moves > moves) yield* this.#improve(topic, () => false);
+      if (this.#moves > moves) yield* this.#improve(topic, NO_COPIES);
       yield* this.#levelTopic(topic);
     }
     yield* this.#levelTotals();
+    yield* this.settle();
+    return this.#moves > 0;
+  }
+
+  /** Makes moves until none improves the solution. */
+  *settle(): Steps<void> {
+    // The search ends when it has visited all topics since its last move.
+    let lastChanged = -1;
+    do {
+      for (const topic of this.#problem.topics()) {
+        if (topic.start === lastChanged && topic.end > topic.start) return;
+        yield* this.#count(topic);
+        while (yield* this.#improve(topic, ALL_COPIES)) lastChanged = topic.start;
+      }
+    } while (lastChanged >= 0);
   }
 
   /** Makes the changes that the goal and the racks require of a partition. */
@@ -124,32 +146,30 @@ export class LocalSearch {
       const rack = this.#rackOf(broker);
       return totals.of(broker) - this.#rackTotals.of(rack) / this.#rackSizes.of(rack);
     };
-    const rules: DonorRule[] = [
-      () => false,
-      (broker) => aboveCluster(broker) >= 1 && aboveRack(broker) >= 1,
-      (broker) => aboveCluster(broker) >= 1 && aboveRack(broker) >= 0,
-      (broker) => aboveRack(broker) >= 1,
+    const lower = (broker: number) => Math.min(aboveCluster(broker), aboveRack(broker));
+    const rules: CopyRule[] = [
+      { canGive: (from) => lower(from) >= 1, canTake: (to) => lower(to) <= -1 },
+      { canGive: (from) => aboveCluster(from) >= 1 && aboveRack(from) >= 0, canTake: (to) => aboveCluster(to) < 0 && aboveRack(to) <= 0 },
+      { canGive: (from) => aboveRack(from) >= 1, canTake: (to) => aboveRack(to) < 0 },
     ];
+    if (this.#moves > 0) yield* this.#pass(NO_COPIES, () => true);
     for (const rule of rules) {
-      const least = this.#least(totals);
-      if (destinations.some((broker) => totals.of(broker) >= least + 2)) yield* this.#pass(rule);
+      yield* this.#pass(rule, () => destinations.some(rule.canGive) && destinations.some(rule.canTake));
     }
-    let hasMoved = true;
-    while (hasMoved) hasMoved = yield* this.#pass(() => true);
   }
 
-  /** Returns whether it has made a move. */
-  *#pass(isDonor: DonorRule): Steps<boolean> {
-    const moves = this.#moves;
+  *#pass(rule: CopyRule, isUseful: () => boolean): Steps<void> {
     for (const topic of this.#problem.topics()) {
+      if (!isUseful()) return;
       yield* this.#count(topic);
-      yield* this.#improve(topic, isDonor);
+      yield* this.#improve(topic, rule);
     }
-    return this.#moves > moves;
   }
 
-  #improve(topic: TopicRange, isDonor: DonorRule): Steps<void> {
-    return this.#forEach(topic, (partition) => {
+  /** Tries to move each replica of a topic once. Returns whether it has made a move. */
+  *#improve(topic: TopicRange, rule: CopyRule): Steps<boolean> {
+    const moves = this.#moves;
+    yield* this.#forEach(topic, (partition) => {
       const choice = this.#problem.choiceOf(partition);
       const { size, fixed, free } = choice;
       if (fixed.length === size) return;
@@ -157,11 +177,12 @@ export class LocalSearch {
       const hasDropped = free.some((broker) => !chosen.includes(broker));
       for (const from of chosen) {
         if (fixed.includes(from)) continue;
-        if (isDonor(from) || !free.includes(from)) this.#tryMove(partition, choice, from, "totals");
-        else if (hasDropped)
-          this.#tryMove(partition, { ...choice, candidates: free }, from, "totals");
+        if (!free.includes(from)) this.#tryMove(partition, choice, from, "totals");
+        else if (rule.canGive(from)) this.#tryMove(partition, choice, from, "totals", rule);
+        else if (hasDropped) this.#tryMove(partition, { ...choice, candidates: free }, from, "totals");
       }
     });
+    return this.#moves > moves;
   }
 
   /** Replaces a broker with the best candidate if that serves the purpose, and returns whether it did. */
@@ -170,12 +191,13 @@ export class LocalSearch {
     { candidates, free }: Choice,
     from: number,
     purpose: Purpose,
+    rule = ALL_COPIES,
   ): boolean {
     const chosen = this.#problem.chosenBy(partition);
     this.#countRacks(chosen, 1);
     this.#inRack.add(this.#rackOf(from), -1);
     const to = this.#best(candidates, chosen, free);
-    const isBetter = to !== null && this.#gain(from, to, free, purpose) > 0;
+    const isBetter = to !== null && this.#gain(from, to, free, purpose) > 0 && rule.canTake(to);
     this.#inRack.add(this.#rackOf(from), 1);
     this.#countRacks(chosen, -1);
     if (isBetter) this.#choose(partition, chosen.with(chosen.indexOf(from), to));
@@ -198,10 +220,20 @@ export class LocalSearch {
     chosen: readonly number[],
     free: readonly number[],
   ): number | null {
+    const { totals } = this.#problem;
     let best: number | null = null;
+    let [leastInRack, leastInTopic, leastTotal] = [chosen.length + 1, 0, 0];
+    // The order of `compare`. Most of the time of a plan is spent here, so the counts of the best broker are kept in variables.
     for (const broker of candidates) {
-      if ((best === null || this.#compare(broker, best) < 0) && !chosen.includes(broker))
-        best = broker;
+      const inRack = this.#inRack.of(this.#rackOf(broker));
+      if (inRack > leastInRack) continue;
+      const inTopic = this.#inTopic.of(broker);
+      const order = inRack - leastInRack || inTopic - leastInTopic || totals.of(broker) - leastTotal;
+      if (order >= 0 || chosen.includes(broker)) continue;
+      best = broker;
+      leastInRack = inRack;
+      leastInTopic = inTopic;
+      leastTotal = totals.of(broker);
     }
     for (const broker of free) {
       if (best !== null && this.#compare(broker, best) === 0 && !chosen.includes(broker))

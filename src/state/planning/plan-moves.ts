@@ -26,8 +26,9 @@ export function* planMoves(
   const refusal = (yield* checkGoal(view, goal, options)) ?? (yield* layout.load(effort));
   if (refusal !== null) return refusal;
   for (const problem of [replicaDistribution(layout), leaderDistribution(layout)]) {
-    yield* new LocalSearch(problem, effort).run();
-    yield* searchExactly(problem, effort);
+    const search = new LocalSearch(problem, effort);
+    const hasMoves = yield* search.run();
+    if (yield* searchExactly(problem, hasMoves, effort)) yield* search.settle();
   }
   return yield* summarize(view, goal, layout, effort);
 }
