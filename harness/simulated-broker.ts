@@ -22,6 +22,12 @@ interface BrokerCluster {
   connect(): Promise<KafkaClient>;
 }
 
+export interface BrokerOptions {
+  readonly staysFenced?: boolean;
+  readonly intervalMs?: number;
+  readonly rack?: string;
+}
+
 export class SimulatedBroker {
   readonly brokerId: number;
   readonly #home: BrokerCluster;
@@ -45,7 +51,7 @@ export class SimulatedBroker {
   static async start(
     home: BrokerCluster,
     brokerId: number,
-    { staysFenced = false, intervalMs = HEARTBEAT_INTERVAL_MS } = {},
+    { staysFenced = false, intervalMs = HEARTBEAT_INTERVAL_MS, rack }: BrokerOptions = {},
   ): Promise<SimulatedBroker> {
     const broker = new SimulatedBroker(home, brokerId, intervalMs);
     broker.#wantFence = staysFenced;
@@ -55,7 +61,7 @@ export class SimulatedBroker {
       incarnationId: uuidOf(crypto.getRandomValues(new Uint8Array(16))),
       listeners: [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092, securityProtocol: 0 }],
       features: BROKER_FEATURES,
-      rack: null,
+      rack: rack ?? null,
       // The same for each incarnation: with another directory its replicas would be offline.
       logDirs: [uuidOf(Buffer.from(`dir-${brokerId}`.padEnd(16)))],
       previousBrokerEpoch: -1n,

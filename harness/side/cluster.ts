@@ -2,7 +2,7 @@
 
 import type { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { ErrorCode, errorName } from "../../src/base/error-code.ts";
-import { SimulatedBroker } from "../simulated-broker.ts";
+import { type BrokerOptions, SimulatedBroker } from "../simulated-broker.ts";
 import { waitMs } from "../wait.ts";
 import { activeMember, connectActive, type KafkaSide, type Member } from "./kafka-side.ts";
 
@@ -49,9 +49,9 @@ export class Cluster {
     return connectActive(this.side);
   }
 
-  async addBroker(id: number): Promise<SimulatedBroker> {
+  async addBroker(id: number, options?: BrokerOptions): Promise<SimulatedBroker> {
     const home = { clusterId: this.side.clusterId, connect: () => this.connect() };
-    const broker = await SimulatedBroker.start(home, id);
+    const broker = await SimulatedBroker.start(home, id, options);
     this.#brokers.set(id, broker);
     return broker;
   }
@@ -72,11 +72,11 @@ export class Cluster {
     return `${what}-${this.#names}`;
   }
 
-  /** Creates topics of 2,000 partitions with three replicas, one after the other, until there are `partitions`. */
-  async fill(partitions: number): Promise<void> {
+  /** Creates topics with three replicas, one after the other, until there are `partitions`. */
+  async fill(partitions: number, perTopic = MAX_PARTITIONS_PER_TOPIC): Promise<void> {
     const prefix = this.newPrefix("fill");
     for (let i = 0; this.partitions < partitions; i++) {
-      const numPartitions = Math.min(MAX_PARTITIONS_PER_TOPIC, partitions - this.partitions);
+      const numPartitions = Math.min(perTopic, partitions - this.partitions);
       const topic = {
         name: `${prefix}-${i}`,
         numPartitions,

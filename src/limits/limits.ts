@@ -38,7 +38,9 @@ export const MEMORY = {
   /** Kafka responses that their clients have not read. Beyond it, the connection that has lagged for the longest time is closed. */
   unsentResponseBytes: 12 * 1024 * 1024,
   /** The caches of all controllers of an isolate on Cloudflare. Beyond it, the oldest caches are cleared. */
-  cacheBytes: 16 * 1024 * 1024,
+  cacheBytes: 10 * 1024 * 1024,
+  /** The plan that a controller executes and the one that a client reads, for 200,000 partitions each. A request for a further plan waits. */
+  planBytes: 10 * 1024 * 1024,
   /** The reserve for Raft's incoming messages, which clients cannot use. Beyond it, the voter connection with the oldest request is closed. */
   raftRequestBytes: 8 * 1024 * 1024,
   /** The reserve for unsent responses to voters. Beyond it, the voter connection that has lagged for the longest time is closed. */
@@ -50,7 +52,7 @@ export const MEMORY = {
   /** The large HTTP request bodies in a gateway. Further ones wait for their turn, and replace those of slow clients. */
   httpRequestBytes: 4 * 1024 * 1024,
   /** The large HTTP responses that clients have not read yet. Further reads wait for their turn, and slow clients are disconnected. */
-  httpResponseBytes: 16 * 1024 * 1024,
+  httpResponseBytes: 12 * 1024 * 1024,
   /** The response bodies and feed events that a gateway caches. A full cache is cleared. */
   httpCacheBytes: 4 * 1024 * 1024,
 } as const;

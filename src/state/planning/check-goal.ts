@@ -16,12 +16,11 @@ export function destinationsOf(
   goal: Goal,
   options: PlanOptions,
 ): BrokerState[] {
-  const leavingIds = goal.kind === "decommission" ? goal.brokerIds : [];
-  const excluded = new SeededSet([...leavingIds, ...(options.excludedBrokerIds ?? [])]);
+  const leaving = new SeededSet(goal.kind === "decommission" ? goal.brokerIds : []);
   const earlier = options.destinationIds && new SeededSet(options.destinationIds);
   return view
     .brokers()
-    .filter(({ brokerId }) => !excluded.has(brokerId))
+    .filter(({ brokerId }) => !leaving.has(brokerId))
     .filter((broker) => earlier?.has(broker.brokerId) ?? canReceiveReplicas(view, broker));
 }
 

@@ -18,8 +18,8 @@ export function replicaDistribution({
     choiceOf(partition) {
       const before = table.before(partition);
       const size = table.sizes.get(partition);
-      const fixed = before.filter((_, i) => table.role(partition, i) === Role.STAYS);
-      const free = before.filter((_, i) => table.role(partition, i) === Role.MAY_LEAVE);
+      const fixed = select(before, (_, i) => table.role(partition, i) === Role.STAYS);
+      const free = select(before, (_, i) => table.role(partition, i) === Role.MAY_LEAVE);
       // A lower replication factor copies nothing.
       return { size, fixed, free, candidates: size < before.length ? free : destinations };
     },
@@ -46,12 +46,12 @@ export function leaderDistribution(layout: Layout): Distribution {
     totals: leaders.after,
     topics: () => table.topics(),
     choiceOf(partition) {
-      const [former = NO_BROKER] = table.before(partition);
+      const former = table.before(partition)[0] ?? NO_BROKER;
       if (table.role(partition, 0) === Role.STAYS) {
         return { size: 1, fixed: [former], free: [], candidates: [] };
       }
       const replicas = table.after(partition);
-      const active = replicas.filter((broker) => layout.isDestination(broker));
+      const active = select(replicas, (broker) => layout.isDestination(broker));
       const candidates = active.length > 0 ? active : replicas;
       return { size: 1, fixed: [], free: candidates.includes(former) ? [former] : [], candidates };
     },
@@ -62,4 +62,12 @@ export function leaderDistribution(layout: Layout): Distribution {
       table.leaders.set(partition, brokers[0] ?? NO_BROKER);
     },
   };
+}
+
+/** Like `filter`, but allocates nothing in the usual case that all brokers match. */
+function select(
+  brokers: number[],
+  matches: (broker: number, position: number) => boolean,
+): number[] {
+  return brokers.every(matches) ? brokers : brokers.filter(matches);
 }

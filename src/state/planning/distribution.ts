@@ -22,7 +22,7 @@ export interface TopicRange {
 }
 
 export interface Distribution {
-  /** The rack of each broker. */
+  /** The rack of each broker. Racks with destinations have the lowest numbers. */
   readonly racks: readonly number[];
   readonly destinations: readonly number[];
   /** How many partitions of the cluster have chosen each broker. */

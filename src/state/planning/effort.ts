@@ -9,7 +9,7 @@ export const Cost = {
   /** Inspecting one edge or node of a flow network. */
   EDGE: 20,
   /** Reading or writing one replica in the table. */
-  REPLICA: 150,
+  REPLICA: 100,
   STEP: 8000,
 } as const;
 

@@ -30,8 +30,16 @@ const Weight = { RACK: 2 ** 44, TOPIC: 2 ** 28, TOTAL: 2 ** 8, COPY: 1 } as cons
  * Finds the optimum if the problem fits into one network. A larger problem is improved in random groups of topics, and a very large one
  * not at all. Other groups could find further moves, so they only improve a plan that has moves anyway. Returns whether it has searched.
  */
-export function* searchExactly(problem: Distribution, hasMoves: boolean, effort: Effort): Steps<boolean> {
-  const pieces = yield* openPieces(problem, NETWORK_CANDIDATES * (hasMoves ? MAX_NETWORKS : 1), effort);
+export function* searchExactly(
+  problem: Distribution,
+  hasMoves: boolean,
+  effort: Effort,
+): Steps<boolean> {
+  const pieces = yield* openPieces(
+    problem,
+    NETWORK_CANDIDATES * (hasMoves ? MAX_NETWORKS : 1),
+    effort,
+  );
   if (pieces.length === 0) return false;
   const networks = grouped(pieces).length;
   const rounds = networks === 1 ? 1 : Math.min(MAX_NETWORKS / networks, MAX_ROUNDS);
@@ -71,7 +79,7 @@ function* optimize(problem: Distribution, pieces: readonly Piece[], effort: Effo
     for (let partition = topic.start; partition < topic.end; partition++) {
       inTopic.addAll(problem.chosenBy(partition), 1);
       const isInPiece = partition >= start && partition < end;
- if (isInPiece && isOpen(problem.choiceOf(partition))) partitions.push(partition);
+      if (isInPiece && isOpen(problem.choiceOf(partition))) partitions.push(partition);
       effort.add(3 * Cost.REPLICA);
       if (effort.isPauseDue) yield* effort.pause();
     }

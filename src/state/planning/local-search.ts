@@ -28,9 +28,12 @@ export class LocalSearch {
   readonly #inTopic = new Counts();
   /** By rack, for the current partition. */
   readonly #inRack = new Counts();
-  /** The sum of the totals of the destinations in each rack, and their number. */
+  /** The sum of the totals of the destinations in each rack. */
   readonly #rackTotals = new Counts();
-  readonly #rackSizes = new Counts();
+  /** The destinations of each rack. */
+  readonly #rackMembers: number[][] = [];
+  /** Saves most comparisons between two moves. Null after a count has changed. */
+  #emptiestOfRacks: number[] | null = null;
   /** The seed is constant, so equal metadata gives equal plans. */
   readonly #prng = Prng.fromNumber(0);
   #moves = 0;
@@ -38,6 +41,11 @@ export class LocalSearch {
   constructor(problem: Distribution, effort: Effort) {
     this.#problem = problem;
     this.#effort = effort;
+    for (const broker of problem.destinations) {
+      const rack = this.#rackOf(broker);
+      this.#rackMembers[rack] ??= [];
+      this.#rackMembers[rack].push(broker);
+    }
   }
 
   /** Returns whether it has made a move. */
@@ -46,8 +54,7 @@ export class LocalSearch {
       yield* this.#count(topic);
       const moves = this.#moves;
       yield* this.#forEach(topic, (partition) => this.#satisfy(partition));
-      if (this.#moves > moves) yield* this.#improve(topic, NO_COPIES);
-      yield* this.#levelTopic(topic);
+      yield* this.#levelTopic(topic, this.#moves > moves);
     }
     yield* this.#levelTotals();
     yield* this.settle();
@@ -89,12 +96,13 @@ export class LocalSearch {
   }
 
   /** Lets the broker with the most replicas of the topic give one away, until no broker can. */
-  *#levelTopic(topic: TopicRange): Steps<void> {
-    if (topic.end - topic.start < 2) return;
+  *#levelTopic(topic: TopicRange, hasChanged: boolean): Steps<void> {
+    if (!this.#isUneven(this.#inTopic)) return;
+    if (hasChanged) yield* this.#improve(topic, NO_COPIES);
     const offers = yield* this.#offers(topic);
     while (offers.size > 0) {
-      const from = [...offers.keys()].reduce((a, b) => (this.#compare(b, a) > 0 ? b : a));
-      this.#effort.add(3 * offers.size * Cost.BROKER);
+      const from = this.#fullest(offers.keys());
+      this.#effort.add(offers.size * Cost.BROKER);
       if (this.#inTopic.of(from) < this.#least(this.#inTopic) + 2) return;
       const partitions = offers.get(from) ?? [];
       for (
@@ -138,28 +146,34 @@ export class LocalSearch {
     let sum = 0;
     for (const broker of destinations) {
       this.#rackTotals.add(this.#rackOf(broker), totals.of(broker));
-      this.#rackSizes.add(this.#rackOf(broker), 1);
       sum += totals.of(broker);
     }
     const aboveCluster = (broker: number) => totals.of(broker) - sum / destinations.length;
     const aboveRack = (broker: number) => {
       const rack = this.#rackOf(broker);
-      return totals.of(broker) - this.#rackTotals.of(rack) / this.#rackSizes.of(rack);
+      return totals.of(broker) - this.#rackTotals.of(rack) / (this.#rackMembers[rack]?.length ?? 1);
     };
     const lower = (broker: number) => Math.min(aboveCluster(broker), aboveRack(broker));
     const rules: CopyRule[] = [
       { canGive: (from) => lower(from) >= 1, canTake: (to) => lower(to) <= -1 },
-      { canGive: (from) => aboveCluster(from) >= 1 && aboveRack(from) >= 0, canTake: (to) => aboveCluster(to) < 0 && aboveRack(to) <= 0 },
+      {
+        canGive: (from) => aboveCluster(from) >= 1 && aboveRack(from) >= 0,
+        canTake: (to) => aboveCluster(to) < 0 && aboveRack(to) <= 0,
+      },
       { canGive: (from) => aboveRack(from) >= 1, canTake: (to) => aboveRack(to) < 0 },
     ];
-    if (this.#moves > 0) yield* this.#pass(NO_COPIES, () => true);
+    if (this.#moves > 0) yield* this.#pass(NO_COPIES, () => this.#isUneven(totals));
     for (const rule of rules) {
-      yield* this.#pass(rule, () => destinations.some(rule.canGive) && destinations.some(rule.canTake));
+      yield* this.#pass(
+        rule,
+        () => destinations.some(rule.canGive) && destinations.some(rule.canTake),
+      );
     }
   }
 
   *#pass(rule: CopyRule, isUseful: () => boolean): Steps<void> {
     for (const topic of this.#problem.topics()) {
+      this.#effort.add(this.#problem.destinations.length * Cost.BROKER);
       if (!isUseful()) return;
       yield* this.#count(topic);
       yield* this.#improve(topic, rule);
@@ -179,7 +193,8 @@ export class LocalSearch {
         if (fixed.includes(from)) continue;
         if (!free.includes(from)) this.#tryMove(partition, choice, from, "totals");
         else if (rule.canGive(from)) this.#tryMove(partition, choice, from, "totals", rule);
-        else if (hasDropped) this.#tryMove(partition, { ...choice, candidates: free }, from, "totals");
+        else if (hasDropped)
+          this.#tryMove(partition, { ...choice, candidates: free }, from, "totals");
       }
     });
     return this.#moves > moves;
@@ -220,34 +235,46 @@ export class LocalSearch {
     chosen: readonly number[],
     free: readonly number[],
   ): number | null {
-    const { totals } = this.#problem;
-    let best: number | null = null;
-    let [leastInRack, leastInTopic, leastTotal] = [chosen.length + 1, 0, 0];
-    // The order of `compare`. Most of the time of a plan is spent here, so the counts of the best broker are kept in variables.
-    for (const broker of candidates) {
-      const inRack = this.#inRack.of(this.#rackOf(broker));
-      if (inRack > leastInRack) continue;
-      const inTopic = this.#inTopic.of(broker);
-      const order = inRack - leastInRack || inTopic - leastInTopic || totals.of(broker) - leastTotal;
-      if (order >= 0 || chosen.includes(broker)) continue;
-      best = broker;
-      leastInRack = inRack;
-      leastInTopic = inTopic;
-      leastTotal = totals.of(broker);
-    }
+    const isAnyDestination = candidates === this.#problem.destinations;
+    let best = isAnyDestination ? this.#emptiestDestination() : null;
+    if (best === null || chosen.includes(best)) best = this.#emptiest(candidates, chosen);
     for (const broker of free) {
-      if (best !== null && this.#compare(broker, best) === 0 && !chosen.includes(broker))
+      if (best !== null && !chosen.includes(broker) && this.#compare(broker, best) === 0)
         best = broker;
     }
-    this.#effort.add(candidates.length * Cost.BROKER + chosen.length * Cost.REPLICA);
+    this.#effort.add(chosen.length * Cost.REPLICA);
     return best;
+  }
+
+  #emptiestDestination(): number | null {
+    this.#emptiestOfRacks ??= this.#rackMembers.map((members) => this.#emptiest(members, []) ?? 0);
+    return this.#emptiest(this.#emptiestOfRacks, []);
+  }
+
+  #emptiest(brokers: readonly number[], except: readonly number[]): number | null {
+    let best: number | null = null;
+    for (const broker of brokers) {
+      if ((best === null || this.#compare(broker, best) < 0) && !except.includes(broker))
+        best = broker;
+    }
+    this.#effort.add(brokers.length * Cost.BROKER);
+    return best;
+  }
+
+  #fullest(brokers: Iterable<number>): number {
+    let best: number | null = null;
+    for (const broker of brokers)
+      if (best === null || this.#compare(broker, best) > 0) best = broker;
+    return present(best, "there is a broker to compare");
   }
 
   /** Negative if `a` is the emptier broker. */
   #compare(a: number, b: number): number {
     const { totals } = this.#problem;
+    const rackOfA = this.#rackOf(a);
+    const rackOfB = this.#rackOf(b);
     return (
-      this.#inRack.of(this.#rackOf(a)) - this.#inRack.of(this.#rackOf(b)) ||
+      (rackOfA === rackOfB ? 0 : this.#inRack.of(rackOfA) - this.#inRack.of(rackOfB)) ||
       this.#inTopic.of(a) - this.#inTopic.of(b) ||
       totals.of(a) - totals.of(b)
     );
@@ -260,11 +287,13 @@ export class LocalSearch {
     for (const broker of former) this.#rackTotals.add(this.#rackOf(broker), -1);
     for (const broker of brokers) this.#rackTotals.add(this.#rackOf(broker), 1);
     this.#problem.choose(partition, brokers);
+    this.#emptiestOfRacks = null;
     this.#moves += 1;
   }
 
   #count(topic: TopicRange): Steps<void> {
     this.#inTopic.clear();
+    this.#emptiestOfRacks = null;
     this.#effort.add(this.#problem.racks.length * Cost.BROKER);
     return this.#forEach(topic, (partition) =>
       this.#inTopic.addAll(this.#problem.chosenBy(partition), 1),
@@ -279,10 +308,17 @@ export class LocalSearch {
     }
   }
 
+  #isUneven(counts: Counts): boolean {
+    const least = this.#least(counts);
+    return this.#problem.destinations.some((broker) => counts.of(broker) >= least + 2);
+  }
+
   #least(counts: Counts): number {
     const { destinations } = this.#problem;
     this.#effort.add(destinations.length * Cost.BROKER);
-    return destinations.reduce((least, broker) => Math.min(least, counts.of(broker)), Infinity);
+    let least = counts.of(destinations[0] ?? 0);
+    for (const broker of destinations) least = Math.min(least, counts.of(broker));
+    return least;
   }
 
   #sharesRack(brokers: readonly number[]): boolean {

@@ -15,8 +15,6 @@ export type Goal =
     };
 
 export interface PlanOptions {
-  /** Brokers that must get no new replicas although they are active. */
-  readonly excludedBrokerIds?: readonly number[];
   /**
    * The `destinationIds` of an earlier plan for the same goal. Those that are still registered remain the destinations, so that
    * the restart of a broker does not change the result of an operation.

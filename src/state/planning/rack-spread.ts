@@ -37,8 +37,9 @@ export function rackViolationTest(
     members.push(brokerId);
     destinationsByRack.set(rack, members);
   }
+  const racksById = new Map(view.brokers().map(({ brokerId, rack }) => [brokerId, rack]));
   return (replicas) => {
-    const racks = replicas.map((brokerId) => view.broker(brokerId)?.rack);
+    const racks = replicas.map((brokerId) => racksById.get(brokerId));
     let most = 0;
     for (const rack of racks) if (rack !== undefined) most = Math.max(most, countOf(rack, racks));
     if (most < 2) return false;

@@ -97,12 +97,12 @@ export class ReplicaTable {
   }
 
   #brokersIn(column: Column, partition: number): number[] {
-    const brokers: number[] = [];
-    const end = this.#slotEnds.get(partition);
-    for (let slot = startOf(this.#slotEnds, partition); slot < end; slot++) {
-      const broker = column.get(slot);
-      if (broker !== NO_BROKER) brokers.push(broker);
-    }
+    const start = startOf(this.#slotEnds, partition);
+    let end = this.#slotEnds.get(partition);
+    while (end > start && column.get(end - 1) === NO_BROKER) end -= 1;
+    // An array that grows reserves 17 elements, and a large plan creates millions of these lists.
+    const brokers = new Array<number>(end - start);
+    for (let slot = start; slot < end; slot++) brokers[slot - start] = column.get(slot);
     return brokers;
   }
 }

@@ -26,7 +26,7 @@ export interface Scenario {
 export type Shape = Record<"brokers" | "topics" | "partitions", readonly [number, number]>;
 
 export const SMALL: Shape = { brokers: [4, 12], topics: [1, 8], partitions: [1, 24] };
-/** Too large for the exact search of a rebalance. */
+/** A rebalance does not fit into one flow network. */
 export const LARGE: Shape = { brokers: [20, 30], topics: [25, 30], partitions: [1, 70] };
 
 /**
