@@ -1,33 +1,22 @@
 /** All brokers, and one broker with its history and its replicas. */
 
-import type { KafkaBroker, KafkaReplica } from "../../src/client/quorate-client.ts";
+import type { KafkaBroker } from "../../src/client/quorate-client.ts";
 import { brokerState, counted, grouped } from "../../src/client/sentences/words.ts";
 import { ageText, BrokerState, NoBrokers } from "../parts/broker-state.tsx";
-import { Commands, curl, curlRead, kafkaTool } from "../parts/commands.tsx";
+import { Commands, curl, curlRead, kafkaTool, quorate } from "../parts/commands.tsx";
 import { HistorySection, useHistory } from "../parts/history-list.tsx";
-import {
-  type Column,
-  Empty,
-  Facts,
-  Heading,
-  More,
-  Search,
-  Section,
-  Table,
-} from "../parts/layout.tsx";
+import { Empty, Facts, Heading, More, Search, Section, Table } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
+import { OperationDetails } from "../parts/operation-progress.tsx";
 import { PartitionTable } from "../parts/partition-table.tsx";
+import { ReplicaChart } from "../parts/replica-chart.tsx";
 import { BrokerLink } from "../parts/text.tsx";
-import { quickCounts } from "../state/counts.ts";
 import { atOffset, href, param } from "../state/location.ts";
 import { type Read, rowLimit, useQuery, useRows } from "../state/query.ts";
 import { api } from "../state/session.ts";
 import { brokerNodes } from "./quorum-table.tsx";
 
 const HEARTBEAT_POLL = { reloadOn: "timer", pauseMs: 2000 } as const;
-/** Counting the replicas of each broker reads all of them, so only small clusters show these columns. */
-const MAX_COUNTED_PARTITIONS = 1000;
-const MAX_COUNTED_BROKERS = 12;
 
 const withHeartbeat = (read: Read) => ({
   ...read,
@@ -37,25 +26,6 @@ const withHeartbeat = (read: Read) => ({
 function heartbeatText({ heartbeat_age_ms: ageMs }: KafkaBroker): string {
   if (ageMs === undefined) return "not recorded";
   return ageMs === null ? "no session" : ageText(ageMs);
-}
-
-async function loadReplicas(ids: readonly number[], read: Read): Promise<KafkaReplica[] | null> {
-  if (ids.length === 0 || ids.length > MAX_COUNTED_BROKERS) return null;
-  const counts = await quickCounts(read);
-  if (counts.is_partial || counts.partitions > MAX_COUNTED_PARTITIONS) return null;
-  return (await Promise.all(ids.map((id) => api().brokers.listReplicas(id, read).all()))).flat();
-}
-
-function replicaColumns(replicas: readonly KafkaReplica[]): Column<KafkaBroker>[] {
-  const of = (broker: KafkaBroker) => replicas.filter((one) => one.broker_id === broker.broker_id);
-  return [
-    ["Leaders", (row) => of(row).filter((one) => one.is_leader).length, "number"],
-    [
-      "Replicas in sync",
-      (row) => `${of(row).filter((one) => one.is_in_sync).length} of ${of(row).length}`,
-      "number",
-    ],
-  ];
 }
 
 export function BrokersScreen() {
@@ -73,14 +43,12 @@ export function BrokersScreen() {
     const lag = brokerNodes({ live: quorum.value ?? null }, [broker])[0]?.lag ?? null;
     return lag === null ? "–" : grouped(lag);
   };
-  const ids = query.value?.map((one) => one.broker_id) ?? [];
-  const replicas = useQuery(ids, (read) => loadReplicas(ids, read), { pauseMs: 2000 });
   const text = param("q")?.trim() ?? "";
   return (
-    <div aria-busy={replicas.isLoading || quorum.isLoading}>
+    <div aria-busy={quorum.isLoading}>
       <Heading
         title="Brokers"
-        about={query.value ? `${counted(ids.length, "broker")} registered` : "\u00a0"}
+        about={query.value ? `${counted(query.value.length, "broker")} registered` : "\u00a0"}
       >
         <Search name="q" label="Id, rack, host or state" />
       </Heading>
@@ -104,19 +72,23 @@ export function BrokersScreen() {
                   atOffset.value === undefined && ["Metadata lag", lagOf, "number"],
                   ["Rack", (row) => row.rack ?? "none"],
                   ["Address", (row) => (row.host === null ? "none" : `${row.host}:${row.port}`)],
-                  ...(replicas.value ? replicaColumns(replicas.value) : []),
                 ]}
               />
               <More hasMore={rows.length > rowLimit()} advice="Search to find others." />
               {atOffset.value !== undefined && (
                 <p class="note">Lag and heartbeats are not recorded for the past.</p>
               )}
+              <ReplicaChart brokerIds={rows.slice(0, rowLimit()).map((row) => row.broker_id)} />
             </>
           );
         }}
       </Loaded>
+      <OperationDetails />
       <Commands
-        tasks={{ List: [curlRead("/brokers"), kafkaTool("broker-api-versions", "| grep id:")] }}
+        tasks={{
+          List: [curlRead("/brokers"), kafkaTool("broker-api-versions", "| grep id:")],
+          "Plan a rebalance": [quorate("rebalance")],
+        }}
       />
     </div>
   );
@@ -169,6 +141,7 @@ export function BrokerScreen({ id }: { id: number }) {
         <Commands
           tasks={{
             "List the partitions": [curlRead(`/brokers/${id}/partitions`)],
+            "Plan a decommission": [quorate(`broker decommission ${id}`)],
             "Unregister a decommissioned broker": [
               curl("POST", `/brokers/${id}:unregister`),
               `kafka-cluster.sh unregister --bootstrap-server "$BROKER" --id ${id}`,

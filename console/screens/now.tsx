@@ -8,6 +8,7 @@ import { Commands, curl, kafkaTool, quorate } from "../parts/commands.tsx";
 import { EventList, isEventInUse } from "../parts/event-list.tsx";
 import { Section, useTitle, Verdict } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
+import { OperationSummary } from "../parts/operation-progress.tsx";
 import { PARTITION_STATES } from "../parts/partition-table.tsx";
 import { Mark, PartitionLink, Time } from "../parts/text.tsx";
 import { quickCounts, withTotals } from "../state/counts.ts";
@@ -78,6 +79,7 @@ export function NowScreen() {
     <div class="now">
       <h1 class="unseen">Cluster status</h1>
       <Loaded query={cluster}>{(value) => <Overview {...value} />}</Loaded>
+      <OperationSummary />
       <Section
         title={at === undefined ? "What just happened" : "What led up to this moment"}
         aside={<a href={href("/log")}>All events</a>}

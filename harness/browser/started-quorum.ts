@@ -102,7 +102,7 @@ export async function startQuorum(
     },
     newestOffset: async () => (await client.log.batch()).value.newest_offset,
     /** Runs `quorate demo`, and waits until the controller has fenced or unfenced the broker. */
-    async demo(command: "silence" | "revive", brokerId: number) {
+    async demo(command: "silence" | "revive" | "add", brokerId: number) {
       await promisify(execFile)(process.execPath, [MAIN, "demo", command, String(brokerId)], {
         cwd: folder.path,
       });

@@ -47,7 +47,7 @@ test("on random clusters the planner copies less than half as many replicas as A
   for (const [kind, group] of Map.groupBy(results, (result) => result.kind)) {
     const ours = sum(group.map((result) => result.ours));
     const apache = sum(group.map((result) => result.apache));
-    console.log(`${kind}, ${group.length} clusters: ${ours} copies, Apache ${apache}`);
+    process.stdout.write(`${kind}, ${group.length} clusters: ${ours} copies, Apache ${apache}\n`);
     expect(ours).toBeLessThan(apache / 2);
   }
 });

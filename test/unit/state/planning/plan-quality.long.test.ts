@@ -70,8 +70,8 @@ test("plans for 500 random clusters are optimal, also with a failover, and a sec
   });
   for (const [kind, group] of Map.groupBy(results, (result) => result.kind)) {
     const total = (key: "copies" | "optimum" | "bound") => sum(group.map((result) => result[key]));
-    console.log(
-      `${kind}, ${group.length} clusters: ${total("copies")} copies, optimum ${total("optimum")}, lower bound ${total("bound")}`,
+    process.stdout.write(
+      `${kind}, ${group.length} clusters: ${total("copies")} copies, optimum ${total("optimum")}, lower bound ${total("bound")}\n`,
     );
   }
 });

@@ -1,0 +1,131 @@
+/** The operation that moves replicas: its progress, its current moves, and what blocks it. */
+
+import type { KafkaOperation } from "../../src/client/quorate-client.ts";
+import {
+  hasEnded,
+  operationProgress,
+  operationTitle,
+  rateText,
+} from "../../src/client/sentences/operations.ts";
+import { duration, grouped } from "../../src/client/sentences/words.ts";
+import { href } from "../state/location.ts";
+import { type Read, useQuery } from "../state/query.ts";
+import { api } from "../state/session.ts";
+import { Facts, Section, Table } from "./layout.tsx";
+import { Loaded } from "./loaded.tsx";
+import { PartitionLink, State, Time } from "./text.tsx";
+
+type Position = Pick<KafkaOperation["blockers"][number], "topic_name" | "partition_id">;
+
+const loadOperation = async (read: Read) => (await api().operations.current(read)).value;
+
+/** Only the progress, and nothing unless an operation is in progress. */
+export function OperationSummary() {
+  const { value: operation } = useQuery([], loadOperation, { pauseMs: 1000 });
+  if (!operation || hasEnded(operation)) return null;
+  return (
+    <Section title="Operation" aside={<a href={href("/brokers")}>Moves and brokers</a>}>
+      <Progress operation={operation} />
+    </Section>
+  );
+}
+
+/** The current operation, or else the last one. */
+export function OperationDetails() {
+  // Moves age and stall without a record.
+  const query = useQuery([], loadOperation, { reloadOn: "timer", pauseMs: 2000 });
+  const operation = query.value;
+  if (!operation) return <div aria-busy={query.isLoading} />;
+  const endedMs = operation.ended_timestamp_ms;
+  return (
+    <Section title={hasEnded(operation) ? "Last operation" : "Operation"}>
+      <Loaded query={query}>
+        {() => (
+          <>
+            <Progress operation={operation} />
+            <Facts
+              facts={{
+                Started: <Time ms={operation.started_timestamp_ms} isFull />,
+                Ended: endedMs !== null && <Time ms={endedMs} isFull />,
+                By: operation.principal,
+                Rate: rateText(operation.rate_bytes_per_second),
+              }}
+            />
+            {operation.blocked_count > 0 && <Blockers operation={operation} />}
+            {operation.moves.length > 0 && <Moves moves={operation.moves} />}
+          </>
+        )}
+      </Loaded>
+    </Section>
+  );
+}
+
+function Progress({ operation }: { operation: KafkaOperation }) {
+  const {
+    state,
+    is_stalled: isStalled,
+    finished_moves: finished,
+    remaining_moves: remaining,
+  } = operation;
+  const stateText = isStalled && state === "running" ? "stalled" : state;
+  return (
+    <div class="progress">
+      <p>
+        <State tone={isStalled || state === "paused" ? "warning" : "info"}>
+          The {operationTitle(operation)} is {stateText}: {operationProgress(operation)}.
+        </State>{" "}
+        {operation.pause_reason}
+      </p>
+      {!hasEnded(operation) && (
+        <progress aria-label="Finished moves" value={finished} max={finished + (remaining ?? 1)} />
+      )}
+    </div>
+  );
+}
+
+function Blockers({
+  operation: { blockers, blocked_count: count },
+}: {
+  operation: KafkaOperation;
+}) {
+  return (
+    <>
+      <h3>Blocked</h3>
+      <ul>
+        {blockers.map((blocker, index) => (
+          <li key={index}>
+            {partitionLink(blocker)} {blocker.reason}
+          </li>
+        ))}
+      </ul>
+      {count > blockers.length && <p class="note">And {grouped(count - blockers.length)} more.</p>}
+    </>
+  );
+}
+
+function Moves({ moves }: Pick<KafkaOperation, "moves">) {
+  return (
+    <Table
+      isWide
+      rows={moves}
+      keyOf={(move) => moves.indexOf(move)}
+      columns={[
+        ["Moving partition", (move) => partitionLink(move) ?? "hidden"],
+        ["Replicas", (move) => `${move.from_replicas.join(", ")} → ${move.to_replicas.join(", ")}`],
+        ["Age", (move) => duration(move.age_ms)],
+        [
+          "Progress",
+          ({ stall_reason: reason }) =>
+            reason === null ? "copying" : <State tone="warning">{reason}</State>,
+        ],
+      ]}
+    />
+  );
+}
+
+/** Null if the user may not describe the topic, or if a blocker concerns no single partition. */
+function partitionLink({ topic_name: topic, partition_id: partition }: Position) {
+  return topic === null || partition === null ? null : (
+    <PartitionLink topic={topic} partition={partition} />
+  );
+}
