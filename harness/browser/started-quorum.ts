@@ -106,12 +106,10 @@ export async function startQuorum(
       await promisify(execFile)(process.execPath, [MAIN, "demo", command, String(brokerId)], {
         cwd: folder.path,
       });
-      await waitUntil(
-        `${command} takes effect`,
-        10 * WAIT_MS,
-        async () =>
-          (await client.brokers.get(brokerId)).value.is_fenced === (command === "silence") ||
-          undefined,
+      await waitUntil(`${command} takes effect`, 10 * WAIT_MS, async () =>
+        (await client.brokers.list().all()).find(
+          (one) => one.broker_id === brokerId && one.is_fenced === (command === "silence"),
+        ),
       );
     },
     async close() {

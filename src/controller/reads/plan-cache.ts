@@ -1,11 +1,13 @@
 /**
  * Computes a plan in parts, one for each read, so that other reads do not wait for seconds. To bound its memory, a controller computes
- * one requested plan at a time, and keeps only the last result for the following pages.
+ * one requested plan at a time, and keeps only the last result for the following pages. It drops a large result before it
+ * computes the next plan.
  */
 
-import type { Refusal } from "../../base/refusal.ts";
+import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
+import { MEMORY } from "../../limits/limits.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
 import type { Goal, Plan } from "../../state/planning/plan.ts";
 import { planMoves } from "../../state/planning/plan-moves.ts";
@@ -14,15 +16,22 @@ const EVENTS_PER_PART = 5;
 /** Another plan replaces a computation that its gateway has not continued for this long. */
 const ABANDONED_MS = 3000;
 const RETENTION_MS = 30_000;
+/** The time that a client has to request the next page of a large plan, while another plan waits. */
+const NEXT_PAGE_MS = 1000;
+/** A plan is large if it takes more than this part of the share. */
+const LARGE_PART = 0.1;
 
 export class PlanCache {
   readonly #budget: WorkBudget;
+  readonly #shareBytes: number;
   #computation: { readonly key: string; readonly steps: Steps<Plan | Refusal> } | null = null;
   #last: { readonly key: string; readonly plan: Plan | Refusal } | null = null;
   #continuedMs = 0;
   #readMs = 0;
+  #lastPageMs = 0;
 
-  constructor(budget: WorkBudget) {
+  constructor(budget: WorkBudget, shareBytes: number = MEMORY.planBytes) {
+    this.#shareBytes = shareBytes;
     this.#budget = budget;
   }
 
@@ -34,9 +43,13 @@ export class PlanCache {
   ): Steps<Plan | Refusal | "computing" | "waiting"> {
     const key = JSON.stringify([view.offset, goal]);
     this.#readMs = nowMs;
-    if (this.#last?.key === key) return this.#last.plan;
+    if (this.#last?.key === key) {
+      this.#lastPageMs = nowMs;
+      return this.#last.plan;
+    }
     if (this.#computation?.key !== key) {
       if (this.#computation !== null && nowMs - this.#continuedMs < ABANDONED_MS) return "waiting";
+      if (!this.#makeRoom(nowMs)) return "waiting";
       this.#computation = { key, steps: planMoves(view, goal) };
     }
     this.#continuedMs = nowMs;
@@ -44,6 +57,7 @@ export class PlanCache {
     if (plan === null) return "computing";
     this.#computation = null;
     this.#last = { key, plan };
+    this.#lastPageMs = nowMs;
     return plan;
   }
 
@@ -52,6 +66,17 @@ export class PlanCache {
     if (nowMs - this.#readMs < RETENTION_MS) return;
     this.#computation = null;
     this.#last = null;
+  }
+
+  /** Drops the last plan if it is large. Returns false if a client is still reading it. */
+  #makeRoom(nowMs: number): boolean {
+    const plan = this.#last?.plan;
+    if (plan === undefined || plan instanceof Refusal) return true;
+    if (plan.memoryBytes <= LARGE_PART * this.#shareBytes) return true;
+    const releaseMs = Math.min(this.#lastPageMs + NEXT_PAGE_MS, this.#continuedMs + RETENTION_MS);
+    if (nowMs < releaseMs) return false;
+    this.#last = null;
+    return true;
   }
 
   *#computePart(steps: Steps<Plan | Refusal>): Steps<Plan | Refusal | null> {
