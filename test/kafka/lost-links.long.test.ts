@@ -31,7 +31,7 @@ afterEach(() => {
 
 /** The time since the last heartbeat of each broker, at the active controller. */
 async function heartbeatAgesMs(): Promise<number[]> {
-  const brokers = await cluster.client.brokers.list().all();
+  const brokers = await cluster.client.brokers.list({ includeHeartbeatAge: true }).all();
   return brokers.map((broker) => broker.heartbeat_age_ms ?? Number.POSITIVE_INFINITY);
 }
 
