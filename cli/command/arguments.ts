@@ -61,6 +61,14 @@ export function integerOf(text: string): number {
   throw new InvalidArgumentError("Expected a non-negative integer.");
 }
 
+/** Returns the parser of an integer from 1 to `max`. */
+export function countUpTo(max: number): (text: string) => number {
+  return (text) => {
+    if (/^[1-9]\d*$/.test(text) && Number(text) <= max) return Number(text);
+    throw new InvalidArgumentError(`Expected an integer from 1 to ${max}.`);
+  };
+}
+
 export function dryRunOption(): Option {
   return new Option("--dry-run", "only check whether the change is valid");
 }

@@ -18,9 +18,7 @@ export function addBrokerCommands(program: Command): void {
   const broker = program
     .command("broker")
     .description("list brokers, prepare their restart, and remove them");
-  addClientCommand(broker, "list", "list the registered brokers").action(
-    run(async (client) => brokerTable(await client.brokers.list().all())),
-  );
+  addClientCommand(broker, "list", "list the registered brokers").action(run(listBrokers));
   addClientCommand(broker, "describe", "show the state, replicas and registration of a broker")
     .argument("<id>", "node id of the broker", integerOf)
     .action(run(describeBroker));
@@ -30,6 +28,15 @@ export function addBrokerCommands(program: Command): void {
     .argument("<id>", "node id of the broker", integerOf)
     .addOption(yesOption())
     .action(run(unregisterBroker));
+}
+
+async function listBrokers(client: QuorateClient): Promise<Output> {
+  const table = brokerTable(await client.brokers.list().all());
+  const { value: operation } = await client.operations.current();
+  const notes = (operation?.leaving_broker_ids ?? []).map(
+    (id) => `Broker ${id} gets no new replicas, because of its decommission.`,
+  );
+  return { ...table, notes };
 }
 
 async function describeBroker(client: QuorateClient, id: number): Promise<Output> {

@@ -4,7 +4,8 @@ import { type Command, Option } from "commander";
 import type { ListedPartitionState } from "../../src/client/areas/partitions.ts";
 import type { KafkaPartition, QuorateClient } from "../../src/client/quorate-client.ts";
 import { counted, factorText } from "../../src/client/sentences/words.ts";
-import { addConfig, dryRunOption, integerOf } from "../command/arguments.ts";
+import { MAX_REPLICATION_FACTOR } from "../../src/state/partitions/placement.ts";
+import { addConfig, countUpTo, dryRunOption, integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
 import { usageError } from "../command/exit-status.ts";
@@ -63,7 +64,7 @@ export function addTopicCommands(program: Command): void {
     .option(
       "--replication-factor <count>",
       "new number of replicas of each partition; takes the options below",
-      integerOf,
+      countUpTo(MAX_REPLICATION_FACTOR),
     );
   withPlanOptions(alter).action(run(alterTopic));
   addClientCommand(topic, "delete <topic>", "delete a topic and its messages")

@@ -1,6 +1,6 @@
 // The JSON file of Apache Kafka's kafka-reassign-partitions.sh.
 
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import * as v from "valibot";
 import type { StartOperationRequest } from "../../src/client/quorate-client.ts";
 import { usageError } from "../command/exit-status.ts";
@@ -23,6 +23,10 @@ const FILE = v.object({
 
 /** Throws a usage error for an invalid file, and for one that names a log directory. */
 export function readAssignmentFile(path: string): Assignment[] {
+  if (!existsSync(path))
+    throw usageError(
+      `${path} does not exist. \`quorate reassignment export\` prints a file to begin with.`,
+    );
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), FILE), readFileSync(path, "utf8"));
   if (!parsed.success) {
     const [issue] = parsed.issues;

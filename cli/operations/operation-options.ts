@@ -1,7 +1,8 @@
 // The options of the commands that start an operation.
 
 import { type Command, InvalidArgumentError } from "commander";
-import { integerOf } from "../command/arguments.ts";
+import { MAX_ACTIVE_MOVES } from "../../src/state/operations/move-steps.ts";
+import { countUpTo } from "../command/arguments.ts";
 import { usageError } from "../command/exit-status.ts";
 
 export interface ExecuteOptions {
@@ -47,7 +48,7 @@ export function withExecuteOptions(command: Command): Command {
     .option(
       "--moves-per-broker <count>",
       "concurrent moves from and to each broker (default: 5)",
-      integerOf,
+      countUpTo(MAX_ACTIVE_MOVES),
     )
     .hook("preAction", () => {
       const { wait, execute } = command.opts<ExecuteOptions>();

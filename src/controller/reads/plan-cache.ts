@@ -1,10 +1,11 @@
 /**
  * Computes a plan in parts, one for each read, so that other reads do not wait for seconds. To bound its memory, a controller computes
  * one requested plan at a time, and keeps only the last result for the following pages. It drops a large result before it
- * computes the next plan.
+ * computes the next plan. Principals take turns.
  */
 
 import { Refusal } from "../../base/refusal.ts";
+import { SeededMap } from "../../base/seeded-keys.ts";
 import type { Steps } from "../../base/steps.ts";
 import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import { MEMORY } from "../../limits/limits.ts";
@@ -13,7 +14,7 @@ import type { Goal, Plan } from "../../state/planning/plan.ts";
 import { planMoves } from "../../state/planning/plan-moves.ts";
 
 const EVENTS_PER_PART = 5;
-/** Another plan replaces a computation that its gateway has not continued for this long. */
+/** A computation or a waiting principal loses its turn if the gateway has not repeated the read for this long. */
 const ABANDONED_MS = 3000;
 const RETENTION_MS = 30_000;
 /** The time that a client has to request the next page of a large plan, while another plan waits. */
@@ -26,6 +27,8 @@ export class PlanCache {
   readonly #shareBytes: number;
   #computation: { readonly key: string; readonly steps: Steps<Plan | Refusal> } | null = null;
   #last: { readonly key: string; readonly plan: Plan | Refusal } | null = null;
+  /** The time of the last read of each principal that waits, in the order of their first ones. */
+  readonly #waiting = new SeededMap<string, number>();
   #continuedMs = 0;
   #readMs = 0;
   #lastPageMs = 0;
@@ -39,7 +42,7 @@ export class PlanCache {
   *get(
     view: MetadataView,
     goal: Goal,
-    nowMs: number,
+    { principal, nowMs }: { readonly principal: string; readonly nowMs: number },
   ): Steps<Plan | Refusal | "computing" | "waiting"> {
     const key = JSON.stringify([view.offset, goal]);
     this.#readMs = nowMs;
@@ -48,8 +51,7 @@ export class PlanCache {
       return this.#last.plan;
     }
     if (this.#computation?.key !== key) {
-      if (this.#computation !== null && nowMs - this.#continuedMs < ABANDONED_MS) return "waiting";
-      if (!this.#makeRoom(nowMs)) return "waiting";
+      if (!this.#takeTurn(principal, nowMs)) return "waiting";
       this.#computation = { key, steps: planMoves(view, goal) };
     }
     this.#continuedMs = nowMs;
@@ -76,6 +78,18 @@ export class PlanCache {
     const releaseMs = Math.min(this.#lastPageMs + NEXT_PAGE_MS, this.#continuedMs + RETENTION_MS);
     if (nowMs < releaseMs) return false;
     this.#last = null;
+    return true;
+  }
+
+  #takeTurn(principal: string, nowMs: number): boolean {
+    this.#waiting.set(principal, nowMs);
+    if (this.#computation !== null && nowMs - this.#continuedMs < ABANDONED_MS) return false;
+    if (!this.#makeRoom(nowMs)) return false;
+    for (const [first, readMs] of this.#waiting) {
+      if (first !== principal && nowMs - readMs < ABANDONED_MS) return false;
+      this.#waiting.delete(first);
+      if (first === principal) break;
+    }
     return true;
   }
 

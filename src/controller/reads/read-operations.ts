@@ -44,7 +44,10 @@ export function* readPlan(
 ): Steps<ReadResult> {
   const { what, page } = read;
   const goal = withTopicId(view, read.goal);
-  const plan = goal instanceof Refusal ? goal : yield* plans.get(view, goal, nowMs);
+  const plan =
+    goal instanceof Refusal
+      ? goal
+      : yield* plans.get(view, goal, { principal: caller.principal, nowMs });
   if (typeof plan === "string") return { what, progress: plan };
   if (plan instanceof Refusal)
     return { what, progress: "refused", error: errorName(plan.errorCode), message: plan.message };

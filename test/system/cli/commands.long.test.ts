@@ -200,6 +200,7 @@ test("a plan of quorate follow is saved, and the cluster itself executes it", as
     status: 65,
     stderr: expect.stringMatching(/read-only copy.*kafka-reassign-partitions\.sh/),
   });
+  await json(`broker ok-to-stop 13 --url ${url}`);
   await following.stop();
 
   await json("rebalance --execute --rate 1KiB");

@@ -2,6 +2,7 @@
 
 import * as v from "valibot";
 import type { RequestedChange } from "../../../src/controller/api/operations.ts";
+import { MAX_ACTIVE_MOVES } from "../../../src/state/operations/move-steps.ts";
 import { APACHE_ADVICE } from "../../../src/state/operations/operation.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
@@ -91,7 +92,7 @@ const start = route({
     rate_bytes_per_second: v.optional(rate),
     max_moves_per_broker: v.optional(
       v.pipe(
-        integer(1, 50),
+        integer(1, MAX_ACTIVE_MOVES),
         v.description("The concurrent moves from and to each broker. Default: 5."),
       ),
     ),

@@ -16,7 +16,8 @@ import { DESCRIBE_CLUSTER, type Route, route } from "../routing/route.ts";
 import { OPERATION_SCHEMAS, PLAN_GOALS } from "../schemas/operation-schemas.ts";
 
 const PAUSE_MS = 250;
-const MAX_WAIT_MS = 30_000;
+/** Longer than a controller keeps a large plan for the pages of another client. */
+const MAX_WAIT_MS = 45_000;
 
 const brokerIdList = v.pipe(
   v.string(),

@@ -61,12 +61,12 @@ const list = route({
     prefix: v.optional(
       v.pipe(text(249), v.description("Return only topics whose name begins with this text.")),
     ),
+    ...pageQuery(1000),
+    ...consistencyQuery,
     include_replication_factors: v.optional(
       booleanText("Include replication_factors, which takes a read of every partition."),
       "false",
     ),
-    ...pageQuery(1000),
-    ...consistencyQuery,
   },
   responses: { 200: { description: "A page of topics.", schema: TOPIC_SCHEMAS.KafkaTopicList } },
   permission: { operation: "DESCRIBE", resourceType: "TOPIC", resource: "each" },

@@ -12,7 +12,13 @@ function planner(shareBytes?: number) {
   addTopic(state, { name: "t", topicId: uuid(1) }, { replicas: [1] });
   const cache = new PlanCache(new WorkBudget(), shareBytes);
   return (brokerId: number, nowMs: number) =>
-    complete(cache.get(state.view(), { kind: "decommission", brokerIds: [brokerId] }, nowMs));
+    complete(
+      cache.get(
+        state.view(),
+        { kind: "decommission", brokerIds: [brokerId] },
+        { principal: "User:alice", nowMs },
+      ),
+    );
 }
 
 test("a small plan does not delay the next one", () => {

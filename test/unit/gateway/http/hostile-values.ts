@@ -80,5 +80,11 @@ export function withLists(example: Example): unknown {
   if (example.operationId === "createTopic") {
     return { ...(example.body as object), configs: [{ name: "retention.ms", value: "1" }] };
   }
+  if (example.operationId === "startOperation") {
+    return {
+      goal: "assignments",
+      assignments: [{ topic_name: "orders", partition_id: 0, replicas: [101] }],
+    };
+  }
   return example.body;
 }

@@ -1,6 +1,9 @@
 /** Plans and operations over HTTP: pages, hidden topics, retries and refusals. */
 
 import { expect, test } from "vitest";
+import { complete } from "../../../../src/base/steps.ts";
+import { WorkBudget } from "../../../../src/base/work-budget.ts";
+import { PlanCache } from "../../../../src/controller/reads/plan-cache.ts";
 import { liveClient } from "../../client/live-client.ts";
 import { LiveGateway, type LiveOptions, WITH_AUTHORIZER } from "../live-gateway.ts";
 
@@ -47,6 +50,18 @@ test("a long plan is computed in several reads, and a second plan waits for it",
   ]);
   expect(plans.map(({ length }) => length)).toEqual([300, 150]);
   expect([...seen]).toEqual(["computing", "waiting", "done"]);
+});
+
+test("a waiting principal gets the next turn for a plan, and loses it when it stops asking", async () => {
+  const { cluster } = (await filled(10)).gateway;
+  const view = cluster.parts(cluster.leader()).metadata.committedView();
+  const plans = new PlanCache(new WorkBudget(1));
+  const ask = (principal: string, brokerIds: number[], nowMs = 0) =>
+    complete(plans.get(view, { kind: "decommission", brokerIds }, { principal, nowMs }));
+  while (ask("alice", [102]) === "computing") expect(ask("bob", [101])).toBe("waiting");
+  expect(ask("alice", [9])).toBe("waiting");
+  expect(ask("bob", [101])).toBe("computing");
+  expect(ask("carol", [9], 3000)).toMatchObject({ message: expect.stringContaining("Broker 9") });
 });
 
 test("plans and operations name only the topics that the caller may describe", async () => {
