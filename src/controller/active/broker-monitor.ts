@@ -105,7 +105,8 @@ export class BrokerMonitor {
     this.#nextCheckMs = nowMs + this.#sessionTimeoutMs / CHECKS_PER_SESSION;
     this.heldBrokers = view.brokers().filter((broker) => detector.isHeld(broker, nowMs));
     const returnMs = this.#sessions.massReturnMs;
-    if (returnMs !== null && (nowMs - returnMs > MAX_MASS_RETURN_MS || !mayBeImbalanced(view)))
+    if (returnMs === null || this.#sessions.hasUnfinishedWork) return null;
+    if (nowMs - returnMs > MAX_MASS_RETURN_MS || !mayBeImbalanced(view))
       this.#sessions.massReturnMs = null;
     return null;
   }

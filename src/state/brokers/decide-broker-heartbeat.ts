@@ -98,10 +98,21 @@ export function isRoutineHeartbeat(
   view: MetadataView,
   context: DepartureContext,
 ): boolean {
+  const broker = view.broker(request.brokerId);
+  // An unfencing searches indexes, which must not be done twice in one event.
+  if (broker?.fenced === true && isReadyToUnfence(request, broker)) return false;
   // Without a budget, a decision that changes partitions ends after the first one.
   const decision = decideBrokerHeartbeat(request, view, { ...context, budget: new WorkBudget(0) });
   const { records, sessionChanges } = decision;
   return records.length === 0 && sessionChanges.every(({ kind }) => kind === "heartbeat");
+}
+
+function isReadyToUnfence(
+  { wantFence, currentMetadataOffset }: Request,
+  broker: BrokerState,
+): boolean {
+  const isCaughtUp = currentMetadataOffset >= BigInt(broker.registrationOffset);
+  return !wantFence && isCaughtUp;
 }
 
 function currentState(broker: BrokerState, sessions: ReadonlyBrokerSessions): ControlState {
@@ -110,11 +121,12 @@ function currentState(broker: BrokerState, sessions: ReadonlyBrokerSessions): Co
 }
 
 function transition(
-  { wantFence, wantShutDown, currentMetadataOffset }: Request,
+  request: Request,
   broker: BrokerState,
   view: MetadataView,
   draft: Draft,
 ): Transition {
+  const { wantFence, wantShutDown } = request;
   const current = currentState(broker, draft.sessions);
   const departure = draft.sessions.departures.find(broker.brokerId, "fence");
   if (departure !== null) {
@@ -128,8 +140,7 @@ function transition(
       if (draft.sessions.departures.find(broker.brokerId, "unregister") !== null) {
         return { next: "fenced", records: [] };
       }
-      const isCaughtUp = currentMetadataOffset >= BigInt(broker.registrationOffset);
-      const isReady = !wantFence && isCaughtUp;
+      const isReady = isReadyToUnfence(request, broker);
       return isReady ? unfence(broker, view, draft) : { next: "fenced", records: [] };
     }
     case "unfenced": {

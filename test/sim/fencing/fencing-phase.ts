@@ -1,6 +1,6 @@
 /** After the faults of the controllers, brokers fail in ways whose outcome is known. Each episode checks rules of the failure detector. */
 
-import type { MetadataView } from "../../../src/state/model/metadata-view.ts";
+import type { MetadataView, PartitionState } from "../../../src/state/model/metadata-view.ts";
 import type { Broker } from "../clients/broker.ts";
 import type { World } from "../world/world.ts";
 import { HOLD_MS } from "./fencing-plan.ts";
@@ -20,8 +20,10 @@ export function runFencing(world: World): void {
   pass(world, SESSION_END_MS);
 }
 
-/** The invariant `heartbeats-keep-sessions` checks the outcome. */
 function closeConnections(world: World, broker: Broker): void {
+  const isrCount = () =>
+    partitionsOf(world, broker).filter(({ isr }) => isr.includes(broker.id)).length;
+  const before = isrCount();
   const suspendedMs = world.network.below(2) * 3000;
   broker.silence(suspendedMs);
   pass(world, suspendedMs);
@@ -29,18 +31,19 @@ function closeConnections(world: World, broker: Broker): void {
   // A broker that has been suspended may need longer than the grace period.
   if (suspendedMs > 0) broker.silence(1500);
   pass(world, EARLY_MS);
+  if (isrCount() < before)
+    world.stop("live-broker-stays", `broker ${broker.id} has left an ISR although it runs`);
 }
 
 function crashOne(world: World, broker: Broker): void {
   const { id } = broker;
-  const partitions = () => [...viewOf(world).partitionsOfBroker(id)].map((at) => at.partition);
-  const offlineCount = () => partitions().filter(({ leader }) => leader < 0).length;
+  const offlineCount = () => partitionsOf(world, broker).filter(({ leader }) => leader < 0).length;
   const offlineBefore = offlineCount();
   broker.crash(false);
   pass(world, EARLY_MS);
   if (offlineCount() > offlineBefore)
     world.stop("no-partition-offline-early", `a partition of broker ${id} has lost its leader`);
-  const kept = partitions().filter(({ isr }) => isr.includes(id));
+  const kept = partitionsOf(world, broker).filter(({ isr }) => isr.includes(id));
   const isFenced = viewOf(world).broker(id)?.fenced === true;
   if (kept.some(({ isr }) => isr.length > 1) || (kept.length === 0 && !isFenced))
     world.stop("crash-is-detected", `broker ${id} is in service ${EARLY_MS} ms after its crash`);
@@ -85,6 +88,10 @@ function fencedSince(world: World, offset: number): number[] {
     }
   }
   return fenced;
+}
+
+function partitionsOf(world: World, { id }: Broker): PartitionState[] {
+  return [...viewOf(world).partitionsOfBroker(id)].map((at) => at.partition);
 }
 
 function viewOf(world: World): MetadataView {

@@ -25,6 +25,7 @@ test("every invariant has a planted bug that it must detect", () => {
   // The simulated storage and the files in `damage/`, `fencing/` and `parking/` check these rules themselves.
   const rules = [
     "reads-verified",
+    "live-broker-stays",
     "crash-is-detected",
     "no-partition-offline-early",
     "silence-is-held",

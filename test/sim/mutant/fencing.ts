@@ -17,7 +17,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "reconnection-ignored",
-    detectedBy: "heartbeats-keep-sessions",
+    detectedBy: "live-broker-stays",
     description: "a broker is fenced early although it fetches on a new connection",
     patches: [
       {

@@ -231,8 +231,8 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/state/brokers/decide-broker-heartbeat.ts",
-        find: "const isReady = !wantFence && isCaughtUp;",
-        replace: "const isReady = wantFence && isCaughtUp;",
+        find: "return !wantFence && isCaughtUp;",
+        replace: "return wantFence && isCaughtUp;",
       },
     ],
   },
@@ -243,10 +243,10 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/state/brokers/decide-broker-heartbeat.ts",
-        find: "const isReady = !wantFence && isCaughtUp;",
+        find: "return !wantFence && isCaughtUp;",
         // The brokers without a rack are enough for all requests of the clients, so no other invariant breaks first.
         replace:
-          "const isReady = !wantFence && isCaughtUp && (broker.rack === null || broker.registrationOffset < 150);",
+          "return !wantFence && isCaughtUp && (broker.rack === null || broker.registrationOffset < 150);",
       },
     ],
   },

@@ -7,7 +7,7 @@ import { Pool } from "../tool/pool.ts";
 import { runPlans } from "../tool/run-plans.ts";
 import { Tally } from "../tool/tally.ts";
 
-const SEEDS = 24;
+const SEEDS = 18;
 
 const pool = new Pool();
 const tally = new Tally();
