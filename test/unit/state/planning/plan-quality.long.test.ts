@@ -1,6 +1,8 @@
 /** Plans for random clusters, compared with the optimum of an exact solver. */
 
 import { expect, test } from "vitest";
+import { Refusal } from "../../../../src/base/refusal.ts";
+import { complete } from "../../../../src/base/steps.ts";
 import { DEFAULT_UNITS } from "../../../../src/base/work-budget.ts";
 import type { Plan } from "../../../../src/state/planning/plan.ts";
 import { planMoves } from "../../../../src/state/planning/plan-moves.ts";
@@ -9,6 +11,7 @@ import {
   afterMoves,
   LARGE,
   movesOf,
+  planIn,
   planOf,
   randomScenario,
   type Scenario,
@@ -102,3 +105,28 @@ test.each([3, 5])(
     expect(longestStep).toBeLessThan(DEFAULT_UNITS);
   },
 );
+
+test("with fenced and unregistered brokers and mixed factors, copies go only to active brokers and a second plan is empty", () => {
+  for (let seed = 0; seed < 300; seed++) {
+    const { brokers, topics, goal } = randomScenario(seed, SMALL);
+    const scenario = {
+      brokers: brokers.slice(1).map((one) => ({ ...one, fenced: (one.id + seed) % 3 === 0 })),
+      topics: topics.map(({ topicId, partitions }) => ({
+        topicId,
+        partitions: partitions.map((replicas, i) => replicas.slice(0, 1 + (i % 4))),
+      })),
+      goal,
+    };
+    const plan = complete(planMoves(stateOf(scenario).view(), goal));
+    if (plan instanceof Refusal) {
+      expect(goal.kind, `seed ${seed}`).not.toBe("rebalance");
+      continue;
+    }
+    const moves = movesOf(plan);
+    const destinationIds = scenario.brokers.filter((one) => !one.fenced).map(({ id }) => id);
+    const added = moves.flatMap(({ from, to }) => to.filter((id) => !from.includes(id)));
+    expect(destinationIds, `seed ${seed}`).toEqual(expect.arrayContaining(added));
+    const second = planIn(stateOf(afterMoves(scenario, moves)), goal, { destinationIds });
+    expect(second.moveCount, `seed ${seed}`).toBe(0);
+  }
+});
