@@ -73,8 +73,8 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/controller/reads/read-metadata.ts",
-        find: "partitions.push(partition);\n",
-        replace: "if (partitions.length < 2) partitions.push(partition);\n",
+        find: "partitions.push(describePartition(",
+        replace: "if (partitions.length < 2) partitions.push(describePartition(",
       },
     ],
   },

@@ -1,0 +1,23 @@
+/** The causes of the failure detector in the words of `quorate log` and `quorate why`. */
+
+import { expect, test } from "vitest";
+import { brokerEventOf, failureReason } from "../../../src/client/sentences/causes.ts";
+
+const GONE =
+  "it opened no new connection within the grace period, so its process had probably ended";
+
+test.each([
+  ["connections-closed", "closed its connections and was fenced", GONE],
+  ["fencing-deferred", "closed its connections and left the partitions that others can lead", GONE],
+  [
+    "hold-ended",
+    "went silent with all others and was fenced after the hold",
+    "the controller received no heartbeat from it for 20 s",
+  ],
+])("the cause %s names what happened to the broker, and why", (reason, action, why) => {
+  const cause = { reason, broker_id: 101, since_contact_ms: 20_000 };
+  expect([brokerEventOf(cause, [])?.text, failureReason(cause)]).toEqual([
+    `broker 101 ${action}`,
+    why,
+  ]);
+});
