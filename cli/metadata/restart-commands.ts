@@ -81,7 +81,7 @@ export function addRestartCommands(broker: Command): void {
     .action(run(enableMaintenance));
   addClientCommand(maintenance, "disable", "return the leaderships once the broker is in sync")
     .argument("<id>", "node id of the broker", integerOf)
-    .option("--holder <name>", "refuse if the reservation has another name")
+    .option("--holder <name>", "change nothing if the reservation has another name")
     .option("--force", "end the maintenance although the broker is not in sync")
     .option("--wait", "wait until the maintenance has ended")
     .option(...timeout)
@@ -174,21 +174,23 @@ async function disableMaintenance(
   const fields = { broker_id: id };
   const pending = `Broker ${id} leaves maintenance when it runs and is in sync. Then its leaderships return.`;
   const ended = said(0, `The maintenance of broker ${id} has ended.`, fields);
+  const passedOn = (other: string) =>
+    said(0, `Broker ${id} is now in maintenance for another holder, ${other}.`, fields);
   let { holder } = options;
   async function release(): Promise<Attempt> {
     const { maintenance } = (
       await client.brokers.disableMaintenance(id, { holder, force: options.force })
     ).value;
-    holder = maintenance?.holder;
+    holder ??= maintenance?.holder;
     if (maintenance === undefined) return said(0, `Broker ${id} is not in maintenance.`, fields);
+    if (maintenance.holder !== holder) return passedOn(maintenance.holder);
     return maintenance.state === "recovering" ? said(0, pending, fields) : ended;
   }
   async function awaitEnd(): Promise<Attempt> {
     const { maintenance } = (await client.brokers.get(id)).value;
-    // Another script may have reserved the broker already.
-    return maintenance === undefined || maintenance.holder !== holder
-      ? ended
-      : said(NOT_YET_STATUS, pending, fields);
+    if (maintenance === undefined) return ended;
+    if (maintenance.holder !== holder) return passedOn(maintenance.holder);
+    return said(NOT_YET_STATUS, pending, fields);
   }
   return runAttempts(options, options.wait ? [release, awaitEnd] : [release]);
 }

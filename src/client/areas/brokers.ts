@@ -37,7 +37,7 @@ export interface StopQuery {
 }
 
 export interface DisableMaintenanceOptions extends CallOptions {
-  /** The call fails if the maintenance has another holder. */
+  /** The call changes nothing if the maintenance has another holder. */
   readonly holder?: string | undefined;
   /** Ends the maintenance although the broker is not in sync. */
   readonly force?: boolean | undefined;

@@ -61,6 +61,8 @@ export function* decideMaintenance(
   }
   const { brokerId, maintenance } = broker;
   if (maintenance !== undefined && change.holder !== null && change.holder !== maintenance.holder) {
+    // After a lost response, the next holder may have reserved the broker before the request is repeated.
+    if (change.what === "disable") return responseOnly(broker);
     const message = `Broker ${brokerId} is in maintenance for "${maintenance.holder}". Wait for its end. If that client has failed, start the broker and run \`quorate broker maintenance disable ${brokerId}\`.`;
     return responseOnly(new Refusal(ErrorCode.OPERATION_NOT_ATTEMPTED, message));
   }

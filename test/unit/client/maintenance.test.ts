@@ -15,9 +15,10 @@ test("a reservation excludes other holders and the brokers that its partitions n
   );
   const other = { holder: "second", force: true };
   await expect(brokers.enableMaintenance(11, other)).rejects.toMatchObject(conflict('for "first"'));
-  await expect(brokers.disableMaintenance(11, other)).rejects.toMatchObject(
-    conflict('for "first"'),
-  );
+  expect((await brokers.disableMaintenance(11, other)).value.maintenance).toEqual({
+    state: "draining",
+    holder: "first",
+  });
   await brokers.enableMaintenance(11, { holder: "first" });
   expect((await brokers.list().all()).map((one) => one.maintenance?.holder)).toEqual([
     "first",

@@ -140,7 +140,6 @@ const MAINTENANCE = {
   tag: "Brokers",
   params: { broker_id: brokerId },
   responses: { 200: { description: "The broker.", schema: CLUSTER_SCHEMAS.KafkaBroker } },
-  errors: [409],
   permission: ALTER_CLUSTER,
   followerAdvice: RESTART_ADVICE,
   noIdempotencyReason: "it is safe to repeat with the same holder.",
@@ -150,6 +149,7 @@ const enable = route({
   ...MAINTENANCE,
   method: "PUT",
   operationId: "enableMaintenance",
+  errors: [409],
   summary: "Reserve a broker for a restart, and move its leaderships away",
   description:
     "The stop check and the reservation are one decision. The error code is 40905 while partitions need the broker, or another holder has it. The broker can be stopped when maintenance.state is drained.",
@@ -179,7 +179,7 @@ const disable = route({
     "The broker stays reserved until it sends heartbeats and is in its ISRs. Then its leaderships return, and the field maintenance disappears.",
   query: {
     holder: v.optional(
-      v.pipe(holder, v.description("Refuse if the maintenance has another holder.")),
+      v.pipe(holder, v.description("Change nothing if the maintenance has another holder.")),
     ),
     force: v.optional(booleanText("Do not wait until the broker is in sync."), "false"),
   },
