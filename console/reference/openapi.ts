@@ -87,6 +87,7 @@ const VALUES: Readonly<Record<string, unknown>> = {
   resource_name: "orders",
   broker_id: 11,
   broker_ids: [13],
+  rack: "zone-a",
   rate_bytes_per_second: 104_857_600,
   controller_id: 1,
   controllers: [{ id: 1, host: "127.0.0.1", port: 9093 }],
@@ -141,7 +142,7 @@ export function exampleOf(
   for (const { name, schema, required, in: place } of operation.parameters) {
     const text = String(exampleValue(name, schema, values));
     if (place === "path") path = path.replace(`{${name}}`, encodeURIComponent(text));
-    else if (required || name === "resource_name") query.set(name, text);
+    else if (required || name === "resource_name" || name === "rack") query.set(name, text);
   }
   const schema = schemaOf(operation.requestBody);
   return {
