@@ -1,0 +1,119 @@
+/** Faults that resemble the crash of a broker. QUORATE_ROUNDS sets how often each of them occurs on each host. */
+
+import { once } from "node:events";
+import { availableParallelism } from "node:os";
+import { Worker } from "node:worker_threads";
+import { expect, onTestFinished, test } from "vitest";
+import { type StockBroker, StockCluster } from "../../../harness/stock/stock-cluster.ts";
+import { waitMs } from "../../../harness/wait.ts";
+
+const ROUNDS = Number(process.env.QUORATE_ROUNDS ?? 2);
+const BROKERS = ["3.9.2", "4.4.0", "4.4.0"].map((version) => ({ version }));
+const SUSPENSION_MS = 5000;
+/** Longer than the 2 s after which a broker gives up a request. */
+const BUSY_MS = 2500;
+const BUSY_THREADS_PER_CORE = 8;
+/** A fault lasts until the longest grace period that it can have started has ended. */
+const GRACE_MS = 1500;
+
+interface Fault {
+  readonly name: string;
+  /** How many brokers the failure detector must watch when the fault begins. */
+  readonly watched: number;
+  inject(cluster: StockCluster, victim: StockBroker, isOddRound: boolean): Promise<unknown>;
+}
+
+/**
+ * A broker that has reconnected is not watched for a session, or until the next election. To save that time, each
+ * disconnection is followed by an election, which affects the other two brokers as well.
+ */
+const FAULTS: readonly Fault[] = [
+  { name: "reset connections", watched: 3, inject: async (_, { link }) => link.reset() },
+  {
+    name: "controller failover",
+    watched: 2,
+    async inject(cluster) {
+      const active = await cluster.activeController();
+      await active.kill();
+      await cluster.activeController();
+      await active.start();
+    },
+  },
+  {
+    name: "restarted bridge",
+    watched: 3,
+    async inject(_, { bridge, link }, isOddRound) {
+      // On machines a proxy restarts instead. The controller sees the same closures as after a crash.
+      if (bridge === undefined) return link.end();
+      await bridge.stop(isOddRound ? "SIGKILL" : "SIGTERM");
+      await bridge.start();
+    },
+  },
+  {
+    name: "restarted objects",
+    watched: 2,
+    async inject({ quorum: { members } }) {
+      await Promise.all(members.map((member) => member.kill()));
+      await Promise.all(members.map((member) => member.start()));
+    },
+  },
+  {
+    name: "suspended broker",
+    watched: 3,
+    async inject(_, victim) {
+      victim.suspend();
+      await waitMs(SUSPENSION_MS);
+      victim.resume();
+    },
+  },
+  {
+    name: "busy CPU",
+    watched: 2,
+    inject() {
+      const spin = `while (Date.now() < ${Date.now() + BUSY_MS});`;
+      const length = BUSY_THREADS_PER_CORE * availableParallelism();
+      const run = () => once(new Worker(spin, { eval: true, execArgv: [] }), "exit");
+      return Promise.all(Array.from({ length }, run));
+    },
+  },
+];
+
+test.each(["machines", "miniflare"] as const)(
+  `no live broker is fenced in ${ROUNDS} rounds of six faults (%s)`,
+  { timeout: (10 + 5 * ROUNDS) * 60_000 },
+  async (controllers) => {
+    expect(ROUNDS).toBeGreaterThan(0);
+    const cluster = new StockCluster({
+      controllers,
+      brokers: BROKERS,
+      partitions: 300,
+      intervalMs: 500,
+    });
+    onTestFinished(() => cluster.close());
+    await cluster.start();
+    const fencings: object[] = [];
+    for (let round = 1; round <= ROUNDS; round++) {
+      const startMs = performance.now();
+      const victim = cluster.brokers[(round - 1) % BROKERS.length]!;
+      for (const { name, watched, inject } of FAULTS) {
+        await cluster.untilWatched(watched);
+        await inject(cluster, victim, round % 2 === 1);
+        await waitMs(GRACE_MS);
+        for (const event of cluster.events("broker-fenced").slice(fencings.length))
+          fencings.push({ round, fault: name, victim: victim.nodeId, ...event });
+      }
+      await cluster.image.catchUp();
+      const seconds = Math.round((performance.now() - startMs) / 1000);
+      process.stderr.write(
+        `${controllers}, round ${round}: ${seconds} s, fencings so far: ${JSON.stringify(fencings)}\n`,
+      );
+    }
+
+    await cluster.untilWatched();
+    await cluster.image.catchUp();
+    expect(fencings).toEqual([]);
+    expect(cluster.image.fencings).toEqual([]);
+    expect((await cluster.traffic.takeWaits()).failedSends).toEqual([]);
+    expect(await cluster.traffic.countLost()).toBe(0);
+  },
+);
