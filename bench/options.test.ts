@@ -10,7 +10,7 @@ import { FULL, SMOKE } from "./plan.ts";
 
 const casesOf = (...names: string[]): string[] => readOptions(names).cases.map(({ id }) => id);
 
-test("by default the cases that need no root are measured with the full plan", () => {
+test("by default P1 to P10 are measured with the full plan", () => {
   expect(casesOf()).toEqual(["P1", "P2", "P3", "P4", "P5", "P6", "P7", "P8", "P9", "P10"]);
   expect(readOptions([]).plan).toEqual(FULL);
   expect(readOptions(["--smoke"]).plan).toEqual(SMOKE);
@@ -29,7 +29,7 @@ test("--clients and --against select what is measured", () => {
 });
 
 test("an unknown case is refused", () => {
-  expect(() => casesOf("P13")).toThrow("There is no case P13: there are P1 to P12");
+  expect(() => casesOf("P14")).toThrow("There is no case P14: there are P1 to P13");
 });
 
 test.each(["0", "-1", "1.5", "many", ""])("%j rounds are refused", (rounds) => {

@@ -5,7 +5,7 @@ import type { Case } from "./case/case.ts";
 import { EVERY_CASE } from "./case/every-case.ts";
 import { FULL, type Plan, SMOKE } from "./plan.ts";
 
-export const USAGE = `npm run bench -- [P1 ... P12] [options]
+export const USAGE = `npm run bench -- [P1 ... P13] [options]
 
   --smoke           a short run of every case, to check that it works
   --rounds <n>      number of rounds (3)
@@ -17,7 +17,7 @@ export const USAGE = `npm run bench -- [P1 ... P12] [options]
   --against <a,...> the systems to compare with (apache,apache-without-linger,etcd)
   --ours            only Quorate
 
-P9 uses the results of P3 and P5, so include these. P11 and P12 need root for their network, and run only if they are named.`;
+P9 uses the results of P3 and P5, so include these. P11 to P13 run only if they are named. P11 and P12 need root for their network.`;
 
 const OTHER_SYSTEMS = ["apache", "apache-without-linger", "etcd"];
 
@@ -65,7 +65,7 @@ export function readOptions(args: readonly string[]): Options {
 
 /** Each case once and in the order of the table, because later ones use the results of earlier ones. */
 function casesOf(names: readonly string[]): readonly Case[] {
-  if (names.length === 0) return EVERY_CASE.filter(({ needsRoot }) => !needsRoot);
+  if (names.length === 0) return EVERY_CASE.filter(({ isOnRequest }) => !isOnRequest);
   const wanted = new Set(names.map((name) => name.toUpperCase()));
   for (const name of wanted) {
     if (EVERY_CASE.some(({ id }) => id === name)) continue;

@@ -38,13 +38,13 @@ export type Goal =
   | { readonly kind: "limit"; readonly atMost: number };
 
 export interface Case {
-  /** "P1" to "P12". */
+  /** "P1" to "P13". */
   readonly id: string;
   readonly title: string;
   /** The limiting factor, for readers of the table. */
   readonly bound: string;
   /** Such a case runs only if the command line names it. */
-  readonly needsRoot?: true;
+  readonly isOnRequest?: true;
   rows(plan: Plan): readonly RowSpec[];
   /** Runs on a cluster with few topics, once per round, on each side in turn. */
   round?(cluster: Cluster, measuring: Measuring): Promise<void>;

@@ -13,6 +13,7 @@ import { growth } from "./p9-growth.ts";
 import { largeClusters } from "./p10-large-clusters.ts";
 import { withNetwork } from "./p11-network.ts";
 import { idleElections } from "./p12-idle-elections.ts";
+import { applications } from "./p13-applications.ts";
 
 export const EVERY_CASE: readonly Case[] = [
   unavailability,
@@ -27,4 +28,5 @@ export const EVERY_CASE: readonly Case[] = [
   largeClusters,
   withNetwork,
   idleElections,
+  applications,
 ];

@@ -23,7 +23,7 @@ export const withNetwork: Case = {
   title: "writes and failovers with a network",
   bound:
     "Few clients: the round trip to a follower. Many clients: the CPU of the leader's single thread.",
-  needsRoot: true,
+  isOnRequest: true,
   rows: () =>
     ROWS.flatMap(([kind, , better]) =>
       ROUND_TRIPS_MS.map(

@@ -14,7 +14,7 @@ export const idleElections: Case = {
   id: "P12",
   title: "elections in ten idle minutes",
   bound: "Followers start an election if the leader responds much later than usual.",
-  needsRoot: true,
+  isOnRequest: true,
   rows: () =>
     METRICS.map((metric) => ({
       metric,

@@ -5,6 +5,7 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { median, type SideName } from "../../harness/sample.ts";
+import { withApplicationRun } from "../applications/results.ts";
 import type { Case } from "../case/case.ts";
 import { EVERY_CASE } from "../case/every-case.ts";
 import { SHARES } from "../cpu-profile.ts";
@@ -21,6 +22,7 @@ const paths = process.argv.slice(2);
 if (paths.length === 0) throw new Error("Usage: npm run bench -- document <run.json>...");
 for (const path of paths) {
   const run = JSON.parse(readFileSync(path, "utf8")) as Run;
+  update("performance.md", (page) => withApplicationRun(page, run));
   update("performance.md", (page) => withNetworkRun(page, run));
   update("performance.md", (page) => withSummary(page, run.rows, `${dateOf(run)}, ${run.build}`));
   update("benchmark-results.md", (page) => withSections(page, run));

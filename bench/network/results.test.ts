@@ -1,4 +1,4 @@
-/** The first table of the performance page, and the verdicts below it. */
+/** The table with a network on the performance page, and the verdicts below it. */
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
@@ -55,7 +55,7 @@ function runOf(values: Values, quietMinutes = 0): NetworkRun {
 test("a run writes its table and its verdicts into the page", () => {
   const lines = withNetworkRun(PAGE, runOf(AHEAD)).split("\n");
   expect(lines).toHaveLength(PAGE.split("\n").length);
-  expect(lines[4]).toBe(`| Commit latency, 1 client, ms |${" **24** / 50 / – |".repeat(3)}`);
+  expect(lines).toContain(`| Commit latency, 1 client, ms |${" **24** / 50 / – |".repeat(3)}`);
   expect(lines).toContain("- Ahead of Apache in every row: met.");
   expect(lines).toContain(
     "- A commit of one client takes at most 1.2 round trips plus one flush: met at 20 ms (24 ms, limit 24.5 ms), met at 80 ms (24 ms, limit 24.5 ms).",

@@ -6,6 +6,7 @@ import { short } from "../table.ts";
 
 export const ROUND_TRIPS_MS = [1, 20, 80];
 export const CLIENTS = [1, 32, 384] as const;
+const HEADING = "**Quorate** / Apache Kafka 4.3.1 / etcd";
 const SYSTEMS = ["quorate", "apache", "etcd"] as const;
 /** A commit of a single client may take this many round trips, plus one flush. */
 const TARGET_ROUND_TRIPS = 1.2;
@@ -82,7 +83,7 @@ function tableLines(run: NetworkRun): string[] {
   const row = (label: string, text: (roundTripMs: number) => string): string =>
     `| ${[label, ...ROUND_TRIPS_MS.map(text)].join(" | ")} |`;
   return [
-    row("**Quorate** / Apache Kafka 4.3.1 / etcd", (ms) => `round trip of ${ms} ms`),
+    row(HEADING, (ms) => `round trip of ${ms} ms`),
     "|---|---|---|---|",
     ...ROWS.map(([metric, label]) =>
       row(label, (ms) => {
@@ -149,10 +150,12 @@ function quietText(run: NetworkRun): string {
   return `${isMet ? "met" : "**not met**"}, with ${counts.map(cell).join(", ")} new epochs ${where} in ${valueIn(run, IDLE_MINUTES)} min`;
 }
 
-/** Writes the first table of the performance page and its verdicts, as far as the run has P11 and P12. */
+/** Writes the table with a network and its verdicts into the performance page, as far as the run has P11 and P12. */
 export function withNetworkRun(page: string, run: NetworkRun): string {
   const blocks = page.split("\n\n");
-  if (hasCase(run, "P11")) blocks[1] = tableLines(run).join("\n");
+  const table = blocks.findIndex((block) => block.startsWith(`| ${HEADING} |`));
+  if (table === -1) throw new Error(`The performance page has no table "${HEADING}"`);
+  if (hasCase(run, "P11")) blocks[table] = tableLines(run).join("\n");
   const lines = blocks.join("\n\n").split("\n");
   for (const verdict of verdictLines(run)) {
     const label = verdict.slice(0, verdict.indexOf(":") + 1);

@@ -6,7 +6,7 @@ import { metricsReferencePage } from "./metrics-page.ts";
 import { propertiesPage } from "./properties-page.ts";
 
 const WITH_FIGURES = ["getting-started/comparison.md", "../README.md"];
-/** A row of the first table of the page about performance: its name, and Quorate's and Apache's value in the first column. */
+/** A row of the table with a network on the page about performance: its name, and Quorate's and Apache's value in the first column. */
 const MEASUREMENT = /^\| ([^|]+) \| \*\*([\d,.]+)\*\* \/ ([\d,.]+) \//gm;
 const FIGURES = /(?<=^\| \| Quorate \| Apache \|\n\|---\|---\|---\|\n)(\|.*\n)*/m;
 

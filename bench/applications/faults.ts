@@ -1,0 +1,66 @@
+/** The faults whose effect on applications P13 measures. */
+
+import type { StockCluster } from "../../harness/stock/stock-cluster.ts";
+import { waitMs } from "../../harness/wait.ts";
+import type { FaultName } from "./results.ts";
+
+/** Long enough for a message to each broker, and for a returning broker to learn that it was fenced. */
+const AFTERMATH_MS = 2000;
+/** Long enough for a session of 2 s to expire at a new active controller. */
+const NEW_CONTROLLER_MS = 3000;
+
+/** Resolves when no further message can be affected, with the ids of the brokers that may rightly be fenced once. */
+type Fault = (cluster: StockCluster) => Promise<readonly number[]>;
+
+/** In the order of a run. The crash follows a fault that warms up the code for leader changes in the JVMs. */
+export const FAULTS: Readonly<Record<FaultName, Fault>> = {
+  async longFreeze(cluster) {
+    await freeze(cluster, 11, 15_000);
+    return [11];
+  },
+  async crash(cluster) {
+    await cluster.broker(12).kill();
+    await waitMs(AFTERMATH_MS);
+    return [12];
+  },
+  async shortFreeze(cluster) {
+    await freeze(cluster, 13, 5000);
+    return [];
+  },
+  async lostLinks(cluster) {
+    for (const { link } of cluster.brokers) link.cut();
+    await waitMs(15_000);
+    for (const { link } of cluster.brokers) link.restore();
+    await waitMs(AFTERMATH_MS);
+    await cluster.untilInSync();
+    return [];
+  },
+  async controller(cluster) {
+    await (await cluster.activeController()).kill();
+    await cluster.activeController();
+    await waitMs(NEW_CONTROLLER_MS);
+    return [];
+  },
+  async rollingRestart(cluster) {
+    for (const broker of cluster.brokers) {
+      await broker.stop();
+      await broker.start();
+      await broker.waitRunning();
+      await cluster.untilInSync();
+    }
+    return cluster.brokers.map(({ nodeId }) => nodeId);
+  },
+  async controllerAndBroker(cluster) {
+    const active = await cluster.activeController();
+    await Promise.all([active.kill(), cluster.broker(11).kill()]);
+    await waitMs(AFTERMATH_MS);
+    return [11];
+  },
+};
+
+async function freeze(cluster: StockCluster, brokerId: number, durationMs: number): Promise<void> {
+  cluster.broker(brokerId).suspend();
+  await waitMs(durationMs);
+  cluster.broker(brokerId).resume();
+  await waitMs(AFTERMATH_MS);
+}

@@ -1,0 +1,143 @@
+/** The samples of P13, and the first table of the performance page with its verdicts. */
+
+import { median, SHORT_SESSION, type SideName, WITH_BRIDGES } from "../../harness/sample.ts";
+import type { Run } from "../json.ts";
+import { short } from "../table.ts";
+
+export const FAULT_LABELS = {
+  crash: "A broker crashes (`kill -9`)",
+  shortFreeze: "A broker is frozen for 5 s",
+  longFreeze: "A broker is frozen for 15 s",
+  rollingRestart: "Rolling restart of the brokers",
+  controller: "The active controller crashes",
+  controllerAndBroker: "The active controller and a broker crash",
+  lostLinks: "All links to the controllers are down for 15 s",
+};
+export type FaultName = keyof typeof FAULT_LABELS;
+export const FAULT_NAMES = Object.keys(FAULT_LABELS) as FaultName[];
+
+export const FAILED_SENDS = "failed sends";
+export const LOST_MESSAGES = "lost messages";
+
+type Measure = "producer, ms" | "consumer, ms" | "wrong fencings";
+export type ApplicationRun = Pick<Run, "startedAt" | "build" | "machine" | "samples">;
+
+const HOSTS = [
+  ["quorate", "on machines"],
+  [WITH_BRIDGES, "behind bridges"],
+] as const;
+const COLUMNS: readonly (readonly [SideName, string])[] = [
+  ...HOSTS.map(([side, where]) => [side, `Quorate ${where}`] as const),
+  ["apache", "Apache Kafka 4.4.0"],
+  [SHORT_SESSION, "Apache, session of 2 s"],
+];
+const HEADING = "Longest wait in seconds: producer / consumer (wrong fencings)";
+const TARGET_MS = 1000;
+const TARGET_TIMES = 10;
+/** A wait counts as shorter from this share and this difference on. The phase of the heartbeats causes smaller differences. */
+const GAIN_SHARE = 0.75;
+const GAIN_MS = 500;
+
+/** The name of a metric in the samples. */
+export function faultMetric(fault: FaultName, measure: Measure): string {
+  return `${FAULT_LABELS[fault]}: ${measure}`;
+}
+
+/** Writes the table and the list below it into the performance page, if the run has P13. */
+export function withApplicationRun(page: string, run: ApplicationRun): string {
+  if (!run.samples.some((sample) => sample.case === "P13")) return page;
+  const blocks = page.split("\n\n");
+  const index = blocks.findIndex((block) => block.startsWith(`| ${HEADING} |`));
+  if (index === -1) throw new Error(`The performance page has no table "${HEADING}"`);
+  blocks.splice(index, 2, tableLines(run).join("\n"), verdictLines(run).join("\n"));
+  return blocks.join("\n\n");
+}
+
+function valuesOf({ samples }: ApplicationRun, side: SideName, metric: string): number[] {
+  return samples
+    .filter((one) => one.side === side && one.metric === metric)
+    .map(({ value }) => value);
+}
+
+/** NaN without samples. */
+function sumOf(values: readonly number[]): number {
+  return values.length === 0 ? Number.NaN : values.reduce((sum, value) => sum + value);
+}
+
+/** The median waits and all wrong fencings of the rounds; null without samples. */
+function outcomeOf(run: ApplicationRun, side: SideName, fault: FaultName) {
+  const values = (measure: Measure) => valuesOf(run, side, faultMetric(fault, measure));
+  if (values("producer, ms").length === 0) return null;
+  return {
+    producerMs: median(values("producer, ms")),
+    consumerMs: median(values("consumer, ms")),
+    fencings: sumOf(values("wrong fencings")),
+  };
+}
+
+function seconds(ms: number): string {
+  return (ms / 1000).toFixed(ms < 2000 ? 2 : 1);
+}
+
+function tableLines(run: ApplicationRun): string[] {
+  const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
+  const cell = (side: SideName, fault: FaultName): string => {
+    const outcome = outcomeOf(run, side, fault);
+    if (outcome === null) return "–";
+    return `${seconds(outcome.producerMs)} / ${seconds(outcome.consumerMs)} (${outcome.fencings})`;
+  };
+  return [
+    line([HEADING, ...COLUMNS.map(([, title]) => title)]),
+    `|${"---|".repeat(COLUMNS.length + 1)}`,
+    ...FAULT_NAMES.map((fault) =>
+      line([FAULT_LABELS[fault], ...COLUMNS.map(([side]) => cell(side, fault))]),
+    ),
+  ];
+}
+
+function verdictLines(run: ApplicationRun): string[] {
+  const { cpu, cores, memoryGib } = run.machine;
+  const rounds = valuesOf(run, "quorate", faultMetric("crash", "producer, ms")).length;
+  const totals = (metric: string): string =>
+    COLUMNS.map(([side]) => sumOf(valuesOf(run, side, metric)))
+      .map((total) => (Number.isNaN(total) ? "–" : total))
+      .join(", ");
+  return [
+    ...HOSTS.map(
+      ([side, where]) => `- Targets for a broker's crash ${where}: ${targetText(run, side)}.`,
+    ),
+    ...HOSTS.map(
+      ([side, where]) => `- No gain over Apache's defaults ${where}: ${noGainText(run, side)}.`,
+    ),
+    `- Failed sends, by column: ${totals(FAILED_SENDS)}. Acknowledged messages that were lost: ${totals(LOST_MESSAGES)}.`,
+    `- Measured on ${run.startedAt.slice(0, 10)} with build ${run.build}: ${rounds === 1 ? "one round" : `${rounds} rounds`} on ${cores} cores (${cpu}), ${memoryGib} GiB.`,
+  ];
+}
+
+function targetText(run: ApplicationRun, side: SideName): string {
+  const ours = outcomeOf(run, side, "crash");
+  const theirs = outcomeOf(run, "apache", "crash");
+  if (ours === null || theirs === null) return "not measured";
+  const verdict = (isMet: boolean): string => (isMet ? "met" : "**not met**");
+  const times = theirs.producerMs / ours.producerMs;
+  return `a producer waits under 1 s, ${verdict(ours.producerMs < TARGET_MS)}; a tenth of Apache's time, ${verdict(times >= TARGET_TIMES)} (Apache takes ${short(times)} times as long)`;
+}
+
+function noGainText(run: ApplicationRun, side: SideName): string {
+  const labels = FAULT_NAMES.flatMap((fault) => {
+    const label = `"${FAULT_LABELS[fault]}"`;
+    const ours = outcomeOf(run, side, fault);
+    const theirs = outcomeOf(run, "apache", fault);
+    if (ours === null || theirs === null) return `${label} (not measured)`;
+    if (isShorter(theirs.producerMs, ours.producerMs) || ours.fencings > theirs.fencings)
+      return `${label} (**worse**)`;
+    return isShorter(ours.producerMs, theirs.producerMs) || ours.fencings < theirs.fencings
+      ? []
+      : label;
+  });
+  return labels.join(", ") || "no row";
+}
+
+function isShorter(waitMs: number, otherMs: number): boolean {
+  return waitMs <= otherMs * GAIN_SHARE && waitMs <= otherMs - GAIN_MS;
+}

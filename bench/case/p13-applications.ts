@@ -1,0 +1,100 @@
+/** P13: how long a default producer and a default consumer of stock brokers wait during faults. */
+
+import { SHORT_SESSION, type SideName, WITH_BRIDGES } from "../../harness/sample.ts";
+import { StockCluster, type StockClusterOptions } from "../../harness/stock/stock-cluster.ts";
+import { waitMs } from "../../harness/wait.ts";
+import { FAULTS } from "../applications/faults.ts";
+import {
+  FAILED_SENDS,
+  FAULT_NAMES,
+  type FaultName,
+  faultMetric,
+  LOST_MESSAGES,
+} from "../applications/results.ts";
+import type { Case, Measuring, RowSpec } from "./case.ts";
+
+const BROKERS = Array.from({ length: 3 }, () => ({ version: "4.4.0" }));
+const INTERVAL_MS = 20;
+/** The time for clients to find the preferred leaders, which must not count for the next fault. */
+const SETTLE_MS = 1000;
+
+const SIDES: readonly (readonly [SideName, Omit<StockClusterOptions, "brokers" | "partitions">])[] =
+  [
+    ["quorate", { controllers: "machines" }],
+    ["apache", { controllers: "apache" }],
+    [
+      SHORT_SESSION,
+      {
+        controllers: "apache",
+        controllerProperties: {
+          "broker.session.timeout.ms": "2000",
+          "broker.heartbeat.interval.ms": "500",
+        },
+        brokerProperties: { "broker.heartbeat.interval.ms": "500" },
+      },
+    ],
+    [WITH_BRIDGES, { controllers: "miniflare" }],
+  ];
+
+export const applications: Case = {
+  id: "P13",
+  title: "waits of applications during faults",
+  bound: "The time until a broker is fenced, and the timeouts and back-offs of the clients.",
+  isOnRequest: true,
+  rows: () =>
+    FAULT_NAMES.flatMap((fault) =>
+      (["apache", SHORT_SESSION] as const).map(
+        (against): RowSpec => ({
+          metric: faultMetric(fault, "producer, ms"),
+          against,
+          better: "less",
+          goal: fault === "crash" && against === "apache" ? { kind: "times", atLeast: 10 } : null,
+        }),
+      ),
+    ),
+  async alone(measuring) {
+    const { against, plan, recorder } = measuring;
+    const load = { brokers: BROKERS, partitions: plan.smoke ? 12 : 300, intervalMs: INTERVAL_MS };
+    for (const [side, options] of SIDES) {
+      if (options.controllers === "apache" && !against.includes("apache")) continue;
+      const cluster = new StockCluster({ ...options, ...load });
+      await recorder.attempt(`P13, ${side}`, () => measure(cluster, side, measuring));
+      await cluster.close();
+    }
+  },
+};
+
+async function measure(
+  cluster: StockCluster,
+  side: SideName,
+  { samples, recorder, round }: Measuring,
+): Promise<void> {
+  const add = (metric: string, value: number, unit = ""): void =>
+    samples.add({ case: "P13", metric, side, round, value, unit });
+  await cluster.start();
+  recorder.progress(`${side} has started`);
+  const { image, traffic } = cluster;
+  for (const fault of Object.keys(FAULTS) as FaultName[]) {
+    await cluster.recover();
+    await waitMs(SETTLE_MS);
+    // Shortly after another fault Quorate fences no broker early, neither rightly nor wrongly.
+    if (cluster.quorum.name === "quorate") await cluster.untilWatched();
+    add(FAILED_SENDS, (await traffic.takeWaits()).failedSends.length);
+    await image.catchUp();
+    const earlierFencings = image.fencings.length;
+    const failedIds = await FAULTS[fault](cluster);
+    const { producerWaitMs, consumerWaitMs, failedSends } = await traffic.takeWaits();
+    await image.catchUp();
+    const fencedIds = image.fencings.slice(earlierFencings);
+    const wrongFencings =
+      fencedIds.length - failedIds.filter((id) => fencedIds.includes(id)).length;
+    add(faultMetric(fault, "producer, ms"), producerWaitMs, "ms");
+    add(faultMetric(fault, "consumer, ms"), consumerWaitMs, "ms");
+    add(faultMetric(fault, "wrong fencings"), wrongFencings);
+    add(FAILED_SENDS, failedSends.length);
+    recorder.progress(
+      `${side}, ${fault}: ${producerWaitMs} / ${consumerWaitMs} ms (${wrongFencings})`,
+    );
+  }
+  add(LOST_MESSAGES, await traffic.countLost());
+}
