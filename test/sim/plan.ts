@@ -84,6 +84,8 @@ export interface Plan {
   /** The server properties of every controller. */
   readonly properties: Readonly<Record<string, string>>;
   readonly administrators: number;
+  /** A client decommissions brokers and starts other operations that move replicas. */
+  readonly hasOperations?: boolean;
   /** Absent when no change has an idempotency key. */
   readonly idempotencyKeys?: IdempotencyKeyUse;
   /** Absent when all rows are written at once and the log has no tail in memory. */
@@ -159,7 +161,7 @@ const WEIGHTS: Readonly<Partial<Record<FaultKind, number>>> = {
 
 /** Draws the plan of a seed. The result is stable until this function changes. */
 export function drawPlan(seed: number): Plan {
-  const plan = drawPlanWithoutDamage(seed);
+  const plan = { ...drawPlanWithoutDamage(seed), ...(seed % 5 === 0 && { hasOperations: true }) };
   return seed % 4 === 0 && plan.controllers > 1 ? withDamage(plan) : plan;
 }
 

@@ -88,6 +88,7 @@ function runFaulty(world: World): void {
   if (world.plan.administrators > 0) world.attacker.start();
   scheduler.after(1000, () => world.watcher.start());
   world.lateRetries.start();
+  world.mover.start();
   world.voterAdministrator.start();
   world.lulls.start();
   for (const fault of plan.faults) {

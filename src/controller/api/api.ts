@@ -257,7 +257,7 @@ export type ApiRequest =
   /** Active controller: starts or controls the operation that moves replicas. Safe to repeat. */
   | {
       readonly kind: "change-operation";
-      readonly sender: RequestIdentity;
+      readonly sender: RequestIdentity | null;
       readonly change: RequestedChange;
     }
   /** Active controller: hands over to a voter and replies `not-controller`, so that the call is repeated at the successor. */

@@ -48,6 +48,10 @@ const NO_OPERATION = new Refusal(
   ErrorCode.NO_REASSIGNMENT_IN_PROGRESS,
   "No operation is in progress.",
 );
+const NONE_DECOMMISSIONED = new Refusal(
+  ErrorCode.NO_REASSIGNMENT_IN_PROGRESS,
+  "No broker has been decommissioned.",
+);
 const NOT_BLOCKED = { blockedCount: 0, blockers: [] } as const;
 
 /**
@@ -63,7 +67,8 @@ export function* decideOperationChange(
   if (refusal !== null) return responseOnly(refusal);
   if (change.what === "start") return yield* decideStart(change, view, context);
   const operation = view.operation();
-  const next = operation === null ? NO_OPERATION : changed(operation, change, context);
+  const missing = change.what === "recommission" ? NONE_DECOMMISSIONED : NO_OPERATION;
+  const next = operation === null ? missing : changed(operation, change, context);
   if (next instanceof Refusal) return responseOnly(next);
   const records = next === operation ? [] : [operationRecord(next)];
   return { records, atomic: true, response: statusOf(next, view, context.timeMs) };

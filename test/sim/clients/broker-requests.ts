@@ -30,7 +30,7 @@ export class BrokerRequests {
   #next(incarnation: number): void {
     const { prng } = this.#broker;
     this.#broker.later(incarnation, 50 + prng.below(2 * PAUSE_MS), () => {
-      if (this.#world.isOver) return;
+      if (this.#world.isOver && !this.#world.mover.isFinishing) return;
       if (this.#broker.epoch >= 0n) this.#act();
       this.#next(incarnation);
     });
@@ -39,7 +39,7 @@ export class BrokerRequests {
   #act(): void {
     const { prng } = this.#broker;
     const drawn = prng.below(20);
-    if (drawn < 12) this.#alterPartitions();
+    if (drawn < 12 || this.#world.isOver) this.#alterPartitions();
     else if (drawn < 15) this.#allocateProducerIds();
     else if (drawn < 19) this.#assignDirs();
     else if (!this.#world.isHealed && prng.below(4) === 0) {
@@ -52,8 +52,10 @@ export class BrokerRequests {
   #led(): PartitionAt[] {
     const { image, id, prng } = this.#broker;
     const led: PartitionAt[] = [];
-    for (const at of image.view().partitionsOfBroker(id))
-      if (at.partition.leader === id) led.push(at);
+    for (const at of image.view().partitionsOfBroker(id)) {
+      const { leader, isr, replicas } = at.partition;
+      if (leader === id && (!this.#world.isOver || isr.length < replicas.length)) led.push(at);
+    }
     prng.shuffle(led);
     return led.slice(0, MAX_PARTITIONS);
   }

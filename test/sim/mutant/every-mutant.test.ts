@@ -31,6 +31,7 @@ test("every invariant has a planted bug that it must detect", () => {
     "silence-is-held",
     "hold-ends",
     "progress-or-reason",
+    "operations-end",
     "parks-only-when-idle",
     "parked-replies-are-current",
     "idle-cluster-parks",

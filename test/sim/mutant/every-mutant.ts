@@ -2,6 +2,7 @@
 
 import { withFencingRules } from "../fencing/fencing-plan.ts";
 import { withParking } from "../parking/parking-plan.ts";
+import type { Plan } from "../plan.ts";
 import { withVoterChanges } from "../voters/voter-plan.ts";
 import { ADMINISTRATION_MUTANTS } from "./administration.ts";
 import { ATTACK_MUTANTS } from "./attacks.ts";
@@ -12,12 +13,15 @@ import { FENCING_MUTANTS } from "./fencing.ts";
 import { IDEMPOTENCY_MUTANTS } from "./idempotency.ts";
 import { METADATA_MUTANTS } from "./metadata.ts";
 import type { Mutant } from "./mutant.ts";
+import { OPERATION_MUTANTS } from "./operations.ts";
 import { PARKING_MUTANTS } from "./parking.ts";
 import { REPLICATION_MUTANTS } from "./replication.ts";
 import { SNAPSHOT_MUTANTS } from "./snapshots.ts";
 import { VOTER_MUTANTS } from "./voters.ts";
 import { WORK_MUTANTS } from "./work.ts";
 import { WRITE_BEHIND_MUTANTS } from "./write-behind.ts";
+
+const withOperations = (plan: Plan): Plan => ({ ...plan, hasOperations: true });
 
 export const everyMutant: readonly Mutant[] = [
   ...ELECTION_MUTANTS,
@@ -26,6 +30,7 @@ export const everyMutant: readonly Mutant[] = [
   ...PARKING_MUTANTS.map((mutant) => ({ ...mutant, favour: withParking })),
   ...FENCING_MUTANTS.map((mutant) => ({ ...mutant, favour: withFencingRules })),
   ...METADATA_MUTANTS,
+  ...OPERATION_MUTANTS.map((mutant) => ({ ...mutant, favour: withOperations })),
   ...IDEMPOTENCY_MUTANTS.map((mutant) => ({ ...mutant, needsIdempotencyKeys: true })),
   ...WRITE_BEHIND_MUTANTS.map((mutant) => ({ ...mutant, needsWriteBehind: true })),
   ...WORK_MUTANTS.map((mutant) => ({ ...mutant, needsWorkLimits: true })),

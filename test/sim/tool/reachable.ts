@@ -268,6 +268,9 @@ export function unreachedStates(counts: Readonly<Counts>): UnreachedState[] {
     ),
     ...WRITE_BEHIND_EVENTS,
     ...WORK_EVENTS,
+    ...["start", "pause", "resume", "cancel", "rate", "recommission"].map(
+      (what) => `operation: ${what}`,
+    ),
     ...DAMAGE_EVENTS,
     ...SNAPSHOT_EVENTS,
     ...Object.entries(ANSWERS).flatMap(([api, codes]) => codes.map((code) => `${api}: ${code}`)),

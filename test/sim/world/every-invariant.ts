@@ -33,6 +33,7 @@ import { DeletesByRightClock } from "../invariant/metadata/deletes-by-right-cloc
 import { FullSessionBeforeFencing } from "../invariant/metadata/full-session-before-fencing.ts";
 import { HeartbeatsKeepSessions } from "../invariant/metadata/heartbeats-keep-sessions.ts";
 import { Indexes } from "../invariant/metadata/indexes.ts";
+import { Operations } from "../invariant/metadata/operations.ts";
 import { PartitionChanges } from "../invariant/metadata/partition-changes.ts";
 import { PartitionsHaveLeaders } from "../invariant/metadata/partitions-have-leaders.ts";
 import { ProducerIds } from "../invariant/metadata/producer-ids.ts";
@@ -78,6 +79,7 @@ export function everyInvariant(): Invariant[] {
     new PartitionChanges(),
     new PartitionsHaveLeaders(),
     new Settings(),
+    new Operations(),
     new DelegationTokens(),
     new AclsEnforced(),
     new FullSessionBeforeFencing(),

@@ -38,6 +38,7 @@ export function runRecovery(world: World): void {
   const enough = plan.totalEvents - IDLE_MS / 10;
   while (scheduler.events < enough) scheduler.step();
   world.isOver = true;
+  world.mover.finish();
   world.undisturbedSinceMs = scheduler.nowMs;
   // Controllers and brokers that do not get there are reported by the invariants that check the end.
   runUntilHealed(world);

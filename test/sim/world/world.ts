@@ -16,6 +16,7 @@ import { GatewayCalls } from "../clients/gateway-call.ts";
 import type { KafkaLink } from "../clients/kafka-link.ts";
 import { LateRetries } from "../clients/late-retries.ts";
 import { Operator } from "../clients/operator.ts";
+import { ReplicaMover } from "../clients/replica-mover.ts";
 import { TopicPoller } from "../clients/topic-poller.ts";
 import { DamageInjector } from "../damage/damage-injector.ts";
 import { Lulls } from "../parking/lulls.ts";
@@ -63,6 +64,7 @@ const STREAMS = {
   clients: 200,
   administrators: 300,
   lateRetries: 400,
+  mover: 500,
 } as const;
 
 /** Decoded metadata is compared with the stored one after one in this many changes of a log. */
@@ -84,6 +86,7 @@ export class World {
   readonly administrators: readonly Administrator[];
   readonly lateRetries: LateRetries;
   readonly attacker: Attacker;
+  readonly mover: ReplicaMover;
   readonly operator: Operator;
   readonly watcher: TopicPoller;
   readonly voterAdministrator: VoterAdministrator;
@@ -141,6 +144,7 @@ export class World {
       );
     });
     this.lateRetries = new LateRetries(this, this.#stream(STREAMS.lateRetries));
+    this.mover = new ReplicaMover(this, this.#stream(STREAMS.mover));
     this.attacker = new Attacker(this, this.#stream(STREAMS.attacker));
     this.operator = new Operator(this, this.#stream(STREAMS.operator));
     this.watcher = new TopicPoller(this, this.#stream(STREAMS.watcher));

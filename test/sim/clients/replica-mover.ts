@@ -1,0 +1,127 @@
+/** Starts and controls operations that move replicas. After the faults, the last one must end or name its blocker. */
+
+import type { Prng } from "../../../src/base/prng.ts";
+import { randomUuid } from "../../../src/base/uuid.ts";
+import type { RequestedChange, RequestedGoal } from "../../../src/controller/api/operations.ts";
+import type { MetadataView } from "../../../src/state/model/metadata-view.ts";
+import { isInProgress } from "../../../src/state/model/operation-state.ts";
+import { describeOperation } from "../../../src/state/operations/operation-status.ts";
+import { pick } from "../pick.ts";
+import { FIRST_BROKER_ID } from "../plan.ts";
+import { runUntil } from "../world/recovery-phase.ts";
+import type { World } from "../world/world.ts";
+
+const CLIENT_ID = 6000;
+const PAUSE_MS = 400;
+/** An operation that has not changed for this time is blocked. It includes the return of a broker after a lost session. */
+const QUIET_MS = 20_000;
+const MAX_CHANGES = 500;
+
+export class ReplicaMover {
+  /** While true, leaders add replicas to their ISRs although all other requests have ended. */
+  isFinishing = false;
+  readonly #world: World;
+  readonly #prng: Prng;
+  #isCalling = false;
+
+  constructor(world: World, prng: Prng) {
+    this.#world = world;
+    this.#prng = prng;
+  }
+
+  start(): void {
+    const { scheduler, plan } = this.#world;
+    if (plan.hasOperations !== true) return;
+    scheduler.after(this.#prng.below(2 * PAUSE_MS), () => {
+      if (this.#world.isHealed) return;
+      this.#send(this.#drawChange());
+      this.start();
+    });
+  }
+
+  /** Lets the last operation run to its end. One that is blocked must name the reason, and is cancelled. */
+  finish(): void {
+    if (this.#world.plan.hasOperations !== true) return;
+    this.isFinishing = true;
+    for (const what of ["resume", "cancel"] as const) {
+      this.#send({ what });
+      runUntil(this.#world, QUIET_MS, () => !this.#isCalling, null);
+      if (this.#runUntilQuiet()) break;
+      this.#checkBlocker();
+    }
+    this.isFinishing = false;
+  }
+
+  /** The newest metadata that a broker has. */
+  #view(): MetadataView {
+    const images = this.#world.brokers.map(({ image }) => image);
+    return images.reduce((a, b) => (b.appliedOffset > a.appliedOffset ? b : a)).view();
+  }
+
+  /** Returns whether the operation has ended. */
+  #runUntilQuiet(): boolean {
+    const text = (): string => JSON.stringify(this.#view().operation());
+    for (let changes = 0; changes < MAX_CHANGES; changes++) {
+      const operation = this.#view().operation();
+      if (operation === null || !isInProgress(operation)) return true;
+      const before = text();
+      runUntil(this.#world, QUIET_MS, () => text() !== before, null);
+      if (text() === before) return false;
+    }
+    return this.#world.stop("operations-end", `the operation keeps changing: ${text()}`);
+  }
+
+  #checkBlocker(): void {
+    // At time 0 no move is named only because of its age.
+    const status = describeOperation(this.#view(), 0);
+    const { moves = [], blockers = [], pauseReason = null } = status ?? {};
+    const isNamed = moves.length > 0 || blockers.length > 0 || pauseReason !== null;
+    if (!isNamed || moves.some(({ stallReason }) => stallReason === null))
+      this.#world.stop("operations-end", `no blocker is named: ${JSON.stringify(status)}`);
+    this.#world.coverage.count("operation: blocked after the faults");
+  }
+
+  #drawChange(): RequestedChange {
+    const prng = this.#prng;
+    const view = this.#view();
+    const operation = view.operation();
+    const rateBytesPerSecond = pick(prng, [0, 1000, 2000, 3000]);
+    if (operation !== null && isInProgress(operation) && prng.below(10) > 0) {
+      if (operation.state === "paused") return { what: pick(prng, ["resume", "cancel"] as const) };
+      if (prng.below(5) > 0) return { what: "rate", rateBytesPerSecond };
+      return { what: pick(prng, ["pause", "cancel"] as const) };
+    }
+    const brokerIds = view.leavingBrokerIds();
+    if (brokerIds.length > 0) return { what: "recommission", brokerIds };
+    const limits = { rateBytesPerSecond, maxMovesPerBroker: 1 + prng.below(4) };
+    return { what: "start", operationId: randomUuid(prng), goal: this.#drawGoal(view), ...limits };
+  }
+
+  #drawGoal(view: MetadataView): RequestedGoal {
+    const prng = this.#prng;
+    const ids = this.#world.brokers.map(({ id }) => id);
+    prng.shuffle(ids);
+    const topic = pick(prng, ["unknown", ...view.topics("", 20).map(({ name }) => name)]);
+    const replicationFactor = 1 + prng.below(3);
+    const partitions = [{ topic, partitionIndex: 0, replicas: ids.slice(0, replicationFactor) }];
+    // One broker never leaves, so that clients can create topics after the faults.
+    const others = ids.filter((id) => id !== FIRST_BROKER_ID);
+    return pick<RequestedGoal>(prng, [
+      { kind: "decommission", brokerIds: others.slice(0, 1 + prng.below(ids.length > 4 ? 2 : 1)) },
+      { kind: "rebalance" },
+      { kind: "replication-factor", topic, replicationFactor },
+      { kind: "assignments", partitions },
+    ]);
+  }
+
+  #send(change: RequestedChange): void {
+    const { gateway, leader, trace, coverage } = this.#world;
+    const request = { kind: "change-operation", sender: null, change } as const;
+    this.#isCalling = true;
+    gateway.call(CLIENT_ID, leader?.id ?? 1, request, (reply) => {
+      this.#isCalling = false;
+      trace.log("replica mover", () => `${JSON.stringify(change)}: ${reply?.kind ?? "unknown"}`);
+      if (reply?.kind === "operation-changed") coverage.count(`operation: ${change.what}`);
+    });
+  }
+}

@@ -1,0 +1,150 @@
+/** Which moves the executor starts, and what it waits for. */
+
+import { expect, test } from "vitest";
+import { describeOperation } from "../../../../src/state/operations/operation-status.ts";
+import { MovingCluster, SECOND_DIRECTORY, times } from "./moving-cluster.ts";
+
+const FENCED = "Broker 15 is fenced. Start it again, or cancel the operation.";
+const activeIndexes = ({ status }: MovingCluster) =>
+  status.moves.map((move) => move.partitionIndex);
+
+test("a move adds one replica at a time, drops the one that is out of sync first, and ends with the preferred leader", () => {
+  const moving = new MovingCluster([[11, 12, 13]]);
+  moving.setIsr(0, [11, 13]);
+  moving.assign([[14, 15, 11]]);
+  expect(moving.status.moves).toMatchObject([{ from: [11, 12, 13], to: [14, 11, 13] }]);
+  moving.setIsr(0, [11, 13, 14]);
+  expect(moving.status).toMatchObject({ remainingMoves: 1, moves: [{ to: [14, 15, 11] }] });
+  moving.catchUp();
+  expect(moving.partitions()[0]?.partition).toMatchObject({ replicas: [14, 15, 11], leader: 14 });
+  expect(moving.status).toMatchObject({ state: "completed", finishedMoves: 1, remainingMoves: 0 });
+  expect(moving.view.operationTargets(0)).toEqual([]);
+});
+
+test("copies are limited for each leader and each destination, and a free slot is used again", () => {
+  const moving = new MovingCluster([[11], [11], [12], [13]]);
+  moving.assign([[14], [12], [14], [15]], { maxMovesPerBroker: 1 });
+  expect(activeIndexes(moving)).toEqual([0, 3]);
+  moving.setIsr(0);
+  expect(activeIndexes(moving)).toEqual([3, 1, 2]);
+});
+
+test("moves to a fenced broker are named, write nothing while they wait, and continue when it returns", () => {
+  const moving = new MovingCluster(times(2, [11]));
+  moving.assign(times(2, [15]), { maxMovesPerBroker: 1 });
+  moving.beat(15, { wantFence: true });
+  const { offset } = moving.view;
+  moving.cluster.run(30_000);
+  expect(moving.view.offset).toBe(offset);
+  expect(moving.status.moves).toMatchObject([{ topic: "orders", stallReason: FENCED }]);
+  moving.beat(15);
+  moving.catchUp();
+  expect(moving.status).toMatchObject({ state: "completed", finishedMoves: 2 });
+});
+
+test.each([
+  [15, { wantFence: true }, FENCED],
+  [
+    15,
+    { offlineLogDirs: [SECOND_DIRECTORY] },
+    "Broker 15 has a failed log directory. Repair and restart it, or cancel the operation.",
+  ],
+  [
+    11,
+    { wantFence: true },
+    "The partition has no leader. Start a broker that has an in-sync replica.",
+  ],
+])("after broker %i has sent %j, one move is blocked and the other starts", (id, beat, reason) => {
+  const moving = new MovingCluster([[11], [12]]);
+  moving.beat(id, beat);
+  moving.assign([[15], [14]]);
+  expect(activeIndexes(moving)).toEqual([1]);
+  expect(moving.status.blockers).toEqual([{ topic: "orders", partitionIndex: 0, reason }]);
+});
+
+test("a move is named after ten minutes, or at once if it makes brokers refuse producers", () => {
+  const moving = new MovingCluster([[11]]);
+  moving.assign([[11, 12]]);
+  const reasonAfter = (ms: number) =>
+    describeOperation(moving.view, moving.cluster.nowMs + ms)?.moves[0]?.stallReason;
+  expect(reasonAfter(590_000)).toBeNull();
+  expect(reasonAfter(600_000)).toMatch(/^Broker 12 has not caught up within 10 minutes/);
+  moving.configure("orders", "min.insync.replicas", "2");
+  expect(reasonAfter(0)).toMatch(/^Producers with acks=all are refused until broker 12/);
+});
+
+test("a reduction names the replica that it waits for, and respects a min ISR that was raised meanwhile", () => {
+  const moving = new MovingCluster([[11, 12, 13]]);
+  moving.setIsr(0, [11, 13]);
+  moving.assign([[11, 12]]);
+  expect(moving.status.blockers[0]?.reason).toMatch(/^The replica on broker 12 must be in sync/);
+  moving.configure("orders", "min.insync.replicas", "3");
+  moving.setIsr(0);
+  expect(moving.status.blockers[0]?.reason).toContain("fewer replicas than min.insync.replicas=3");
+  moving.configure("orders", "min.insync.replicas", "2");
+  expect([moving.status.state, moving.replicas()]).toEqual(["completed", [[11, 12]]]);
+});
+
+test("a partition below min ISR holds back a rebalance, but not a decommission", () => {
+  const moving = new MovingCluster(times(5, [11, 12]));
+  moving.configure("orders", "min.insync.replicas", "2");
+  moving.setIsr(4, [11]);
+  moving.start({ kind: "rebalance" });
+  expect(moving.status).toMatchObject({ moves: [], blockers: [{ partitionIndex: 4 }] });
+  moving.change({ what: "cancel" });
+  moving.start({ kind: "decommission", brokerIds: [12] });
+  expect(activeIndexes(moving)).toEqual([0, 1, 2, 3, 4]);
+});
+
+test("a reassignment of another client is left alone, and a decommission waits for it", () => {
+  const moving = new MovingCluster([[11]]);
+  moving.reassign(0, [12]);
+  moving.start({ kind: "decommission", brokerIds: [11] });
+  expect(moving.status.blockers[0]?.reason).toMatch(/^Another client is reassigning/);
+  expect(moving.throttles).toEqual({});
+  moving.catchUp();
+  expect(moving.status).toMatchObject({ state: "completed", finishedMoves: 0, blockers: [] });
+});
+
+test.each([[null], [[13]]])(
+  "an operation pauses when a client reassigns its move to %j",
+  (replicas) => {
+    const moving = new MovingCluster([[11]]);
+    moving.assign([[12]]);
+    moving.reassign(0, replicas);
+    expect(moving.status).toMatchObject({ state: "paused", moves: [] });
+    expect(moving.throttles).toEqual({});
+  },
+);
+
+test("two brokers with common partitions are emptied, also if one is unregistered", () => {
+  const moving = new MovingCluster(times(2, [11, 12, 13]));
+  moving.call("unregisterBroker", { brokerId: 12 });
+  moving.start({ kind: "decommission", brokerIds: [11, 12] });
+  moving.catchUp();
+  expect(moving.replicas().map((ids) => ids.toSorted())).toEqual(times(2, [13, 14, 15]));
+  expect(moving.status).toMatchObject({ state: "completed", leavingBrokerIds: [11] });
+});
+
+test("a leaving broker gets no new replica until it is recommissioned or unregistered", () => {
+  const moving = new MovingCluster([[11]]);
+  moving.start({ kind: "decommission", brokerIds: [11, 12] });
+  expect(moving.change({ what: "recommission", brokerIds: [11] })).toMatch(/^REASSIGNMENT_IN_PROG/);
+  const topics = [3, 4].map((factor) => ({
+    name: `of-${factor}`,
+    numPartitions: 5,
+    replicationFactor: factor,
+  }));
+  const created = moving.call("createTopics", { topics, timeoutMs: 5000 });
+  expect(created.topics[1]?.errorMessage).toContain("decommissioned brokers (11, 12)");
+  moving.catchUp();
+  moving.start({ kind: "rebalance" });
+  moving.catchUp();
+  expect(moving.replicas("of-3").map((ids) => ids.toSorted())).toEqual(times(5, [13, 14, 15]));
+  const refusal = "The manual partition assignment includes broker 11, but it is decommissioned.";
+  expect([moving.create("new", [[11]]), moving.reassign(0, [11])]).toEqual([refusal, refusal]);
+  moving.change({ what: "recommission", brokerIds: [11] });
+  moving.call("unregisterBroker", { brokerId: 12 });
+  moving.join(12);
+  expect(moving.create("new", [[11, 12]])).toBeNull();
+});
