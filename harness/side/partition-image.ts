@@ -14,6 +14,7 @@ const FETCH_VERSION = 17;
 const MAX_BYTES = 16 * 1024 * 1024;
 const RETRY_MS = 20;
 const FENCE = 1;
+const UNFENCE = -1;
 const MOVED: ReadonlySet<number> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.FENCED_LEADER_EPOCH,
@@ -29,6 +30,7 @@ export class PartitionImage {
   leaderChanges = 0;
   readonly #side: KafkaSide;
   readonly #partitions = new Map<string, PartitionAt>();
+  readonly #unfencedIds = new Set<number>();
   #nextOffset = 0;
   #lastEpoch = 0;
   #leaderless = 0;
@@ -106,8 +108,8 @@ export class PartitionImage {
 
   #apply(record: MetadataRecord): void {
     if (record.type === "registerBroker") this.registrations.push(record.data.brokerId);
-    if (record.type === "brokerRegistrationChange" && record.data.fenced === FENCE)
-      this.fencings.push(record.data.brokerId);
+    if (record.type === "brokerRegistrationChange")
+      this.#changeFencing(record.data.brokerId, record.data.fenced);
     if (record.type === "removeTopic") this.#removeTopic(record.data.topicId);
     if (record.type !== "partition" && record.type !== "partitionChange") return;
     const { topicId, partitionId: partitionIndex } = record.data;
@@ -122,6 +124,12 @@ export class PartitionImage {
     if (partition.leader === NO_LEADER) this.#leaderless += 1;
     if (before !== undefined && before.leader !== partition.leader) this.leaderChanges += 1;
     this.#partitions.set(key, { topicId, partitionIndex, partition });
+  }
+
+  /** A record that fences a fenced broker does not count. */
+  #changeFencing(brokerId: number, change: number): void {
+    if (change === UNFENCE) this.#unfencedIds.add(brokerId);
+    if (change === FENCE && this.#unfencedIds.delete(brokerId)) this.fencings.push(brokerId);
   }
 
   #removeTopic(removedId: string): void {
