@@ -29,6 +29,12 @@ test("copies are limited for each leader and each destination, and a free slot i
   expect(activeIndexes(moving)).toEqual([3, 1, 2]);
 });
 
+test("the cluster has at most 50 active moves", () => {
+  const moving = new MovingCluster([...times(30, [11]), ...times(30, [12])]);
+  moving.assign([...times(30, [13]), ...times(30, [14])], { maxMovesPerBroker: 30 });
+  expect(moving.status).toMatchObject({ moves: { length: 50 }, remainingMoves: 60 });
+});
+
 test("moves to a fenced broker are named, write nothing while they wait, and continue when it returns", () => {
   const moving = new MovingCluster(times(2, [11]));
   moving.assign(times(2, [15]), { maxMovesPerBroker: 1 });

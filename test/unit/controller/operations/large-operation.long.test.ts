@@ -1,0 +1,40 @@
+/** The executor in a cluster of 100 brokers and 200,000 partitions. */
+
+import { expect, onTestFinished, test } from "vitest";
+import { LargeCluster } from "../../../../harness/controller/large-cluster.ts";
+import { DEFAULT_UNITS } from "../../../../src/base/work-budget.ts";
+import { markedPartitions } from "../../../support/marked-partitions.ts";
+import { creation } from "../kafka/requests.ts";
+import { isrRequest, LONG_SESSIONS } from "./moving-cluster.ts";
+
+/** The work of the step with which the budget is exceeded; the largest is one part of a flush. */
+const MAX_STEP = 1000;
+
+test("a decommission keeps each event within the work budget, and other changes continue while it is planned", () => {
+  const cluster = new LargeCluster({ brokers: 100, properties: LONG_SESSIONS });
+  onTestFinished(() => cluster.close());
+  cluster.create(2000, 100);
+  const replicas = [...cluster.view().partitionsOfBroker(1)].length;
+  const goal = { kind: "decommission", brokerIds: [1] } as const;
+  const change = { what: "start", operationId: "OperationAAAAAAAAAAAAA", goal } as const;
+  const operation = () => cluster.view().operation()!;
+  let mostMoves = 0;
+  const { work, largestBatchBytes } = cluster.measure(() => {
+    cluster.api({ kind: "change-operation", sender: null, change });
+    for (let i = 0; i < 5; i++) cluster.tick();
+    expect(cluster.call("createTopics", creation("meanwhile")).topics[0]?.errorCode).toBe(0);
+    expect(cluster.parts.metadata.view().operation()?.waitingMoves).toBe(-1);
+    for (let round = 0; round < replicas && operation().state === "running"; round++) {
+      cluster.run(200, []);
+      const view = cluster.view();
+      const requests = markedPartitions(view, "reassigning").map((at) => isrRequest(view, at));
+      mostMoves = Math.max(mostMoves, requests.length);
+      for (const request of requests) cluster.call("alterPartition", request);
+    }
+  });
+  expect(operation()).toMatchObject({ state: "completed", finishedMoves: replicas });
+  // With striped placement, three brokers lead all partitions of one broker. Each sends five copies.
+  expect(mostMoves).toBe(15);
+  expect(work).toBeLessThanOrEqual(DEFAULT_UNITS + MAX_STEP);
+  expect(largestBatchBytes).toBeLessThan(65_536);
+});
