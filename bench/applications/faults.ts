@@ -12,16 +12,11 @@ const NEW_CONTROLLER_MS = 3000;
 /** Resolves when no further message can be affected, with the ids of the brokers that may rightly be fenced once. */
 type Fault = (cluster: StockCluster) => Promise<readonly number[]>;
 
-/** In the order of a run. The crash follows a fault that warms up the code for leader changes in the JVMs. */
+/** In the order of a run. The crash follows faults that warm up the code for leader changes in the JVMs. */
 export const FAULTS: Readonly<Record<FaultName, Fault>> = {
   async longFreeze(cluster) {
     await freeze(cluster, 11, 15_000);
     return [11];
-  },
-  async crash(cluster) {
-    await cluster.broker(12).kill();
-    await waitMs(AFTERMATH_MS);
-    return [12];
   },
   async shortFreeze(cluster) {
     await freeze(cluster, 13, 5000);
@@ -34,6 +29,11 @@ export const FAULTS: Readonly<Record<FaultName, Fault>> = {
     await waitMs(AFTERMATH_MS);
     await cluster.untilInSync();
     return [];
+  },
+  async crash(cluster) {
+    await cluster.broker(12).kill();
+    await waitMs(AFTERMATH_MS);
+    return [12];
   },
   async controller(cluster) {
     await (await cluster.activeController()).kill();

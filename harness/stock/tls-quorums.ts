@@ -58,7 +58,7 @@ export async function startOnMachines({
   return { name: "quorate", clusterId, http, metricsUrls, lines, ...started };
 }
 
-/** Starts three Apache controllers, and does not wait until they serve requests. */
+/** Starts three Apache controllers, and waits until they serve requests. */
 export async function startApache({ folder, release, properties }: QuorumOptions): Promise<Quorum> {
   const tls = createTls(folder);
   const ports = await freePorts(CONTROLLER_IDS.length);
@@ -95,6 +95,8 @@ function createTls(folder: string) {
 
 interface Process extends Pick<Member, "start" | "kill"> {
   readonly pid: number | null | undefined;
+  /** For a process whose `start` resolves before it serves requests. */
+  waitRunning?(): Promise<void>;
 }
 
 async function startAll(
@@ -114,7 +116,10 @@ async function startAll(
     get pid() {
       return each.pid ?? null;
     },
-    start: () => each.start(),
+    async start() {
+      await each.start();
+      await each.waitRunning?.();
+    },
     kill: () => each.kill(),
   }));
   await Promise.all(members.map((member) => member.start()));
