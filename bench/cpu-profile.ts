@@ -3,7 +3,7 @@
 import type { CpuProfile, ProfileNode } from "../harness/inspector.ts";
 
 /** The categories of a thread's time, in the order of the report. */
-export const SHARES = [
+const SHARES = [
   "JavaScript of the Worker",
   "SQLite",
   "calls of the engine (sockets, timers, messages)",

@@ -41,8 +41,6 @@ export interface Case {
   /** "P1" to "P13". */
   readonly id: string;
   readonly title: string;
-  /** The limiting factor, for readers of the table. */
-  readonly bound: string;
   /** Such a case runs only if the command line names it. */
   readonly isOnRequest?: true;
   rows(plan: Plan): readonly RowSpec[];

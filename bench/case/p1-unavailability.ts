@@ -15,8 +15,6 @@ const UNIT = "ms";
 export const unavailability: Case = {
   id: "P1",
   title: "unavailability of writes",
-  bound:
-    "When the connection to the leader breaks, an election starts at once. When the leader only stops responding, Apache waits for the fetch timeout of 2 s. Quorate's followers ask the leader whether it is alive, and wait about 150 ms for the answer. The loss of a whole machine breaks no connection, so it resembles SIGSTOP, not kill -9.",
   rows: () => [
     { metric: KILLED, against: "apache", better: "less", goal: { kind: "times", atLeast: 20 } },
     { metric: KILLED, against: "etcd", better: "less", goal: null },

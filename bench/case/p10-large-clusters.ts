@@ -44,8 +44,6 @@ function stageRows(topics: number): RowSpec[] {
 export const largeClusters: Case = {
   id: "P10",
   title: "the states that cause the most work",
-  bound:
-    "A controller has one thread. While it handles a turn, it sends no response, and after about 200 ms the followers may elect another leader. Leader changes are counted with the default timeouts of the quorum, broker sessions of 4 s and periodic elections each second, from the start of a state until the log stops growing; elections that lead to the state do not count. In the same time a fenced broker sends a heartbeat every 50 ms; its wait ends with a successful response, and includes the commit of earlier records. In the comparisons, each of three controllers reads and writes the changed partitions in SQLite, on two shared cores; Apache keeps them in memory. The simulator covers slow disks (`test/sim/runs/slow-disks.long.test.ts`).",
   rows: ({ failures, stability }) => [
     ...failures.flatMap(({ topics }) => stageRows(topics)),
     ...stability.states.flatMap((state) => stabilityRows(state, stability.topics)),

@@ -21,8 +21,6 @@ const STARTS: Readonly<Record<string, (machines: Machines) => Promise<System>>> 
 export const withNetwork: Case = {
   id: "P11",
   title: "writes and failovers with a network",
-  bound:
-    "Few clients: the round trip to a follower. Many clients: the CPU of the leader's single thread.",
   isOnRequest: true,
   rows: () =>
     ROWS.flatMap(([kind, , better]) =>

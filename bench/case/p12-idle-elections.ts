@@ -13,7 +13,6 @@ const METRICS = ROUND_TRIPS_MS.map((roundTripMs) => networkMetric("elections", r
 export const idleElections: Case = {
   id: "P12",
   title: "elections in ten idle minutes",
-  bound: "Followers start an election if the leader responds much later than usual.",
   isOnRequest: true,
   rows: () =>
     METRICS.map((metric) => ({

@@ -39,7 +39,6 @@ const SIDES: readonly (readonly [SideName, Omit<StockClusterOptions, "brokers" |
 export const applications: Case = {
   id: "P13",
   title: "waits of applications during faults",
-  bound: "The time until a broker is fenced, and the timeouts and back-offs of the clients.",
   isOnRequest: true,
   rows: () =>
     FAULT_NAMES.flatMap((fault) =>

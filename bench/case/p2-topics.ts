@@ -23,8 +23,6 @@ const puts = (clients: number): string => `${many(clients)}, small writes/s`;
 export const topics: Case = {
   id: "P2",
   title: "creating topics with one partition, RF 3",
-  bound:
-    "One client: one flush, which the leader and a follower do at the same time, and the CPU time of a round trip through both. Many clients: the CPU of the leader's single thread; see the profile.",
   rows: ({ clients }) => [
     ...clients.map((count) => ({
       metric: topicsMetric(count),

@@ -16,8 +16,6 @@ const GROWTH = "1 M partitions, times our own time with 10 k";
 export const restart: Case = {
   id: "P3",
   title: "restart of all controllers",
-  bound:
-    "The start of three processes and one election. The state is read on demand, not loaded at the start.",
   rows: ({ sizes }) => [
     ...sizes.map((size) => ({
       metric: restartMetric(size),

@@ -23,8 +23,6 @@ const heapMetric = (size: number): string => `${sizeName(size)}, live heap in MB
 export const memory: Case = {
   id: "P4",
   title: "memory of the active controller",
-  bound:
-    "Cached decoded rows (bounded), the newest megabyte of the log and of the state, and SQLite's cache. RSS is the sum over the processes of a controller. It is measured on processes that P3 has restarted and that have created and deleted topics for some seconds since. V8 does not return memory to the system, so more load increases it. For the live heap, Quorate's controllers are restarted with an inspector.",
   rows: ({ sizes }) => [
     ...sizes.map((size) => ({
       metric: rssMetric(size),

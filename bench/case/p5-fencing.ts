@@ -17,8 +17,6 @@ export function fencingMetric(what: "fence" | "unfence", own: number, size: numb
 export const fencing: Case = {
   id: "P5",
   title: "fencing and unfencing a broker",
-  bound:
-    "The number of the broker's own partitions: for each row of the index, a page of 128 partitions is read, changed and written. Measured on one growing cluster of each system; the spread is that of repeated fencing.",
   rows: ({ sizes, fencedSmall, fencedLarge }) =>
     sizes.flatMap((size, index) => [
       ...pair(fencedSmall, size),

@@ -15,8 +15,6 @@ const BROKER = 101;
 export const commit: Case = {
   id: "P6",
   title: "commit of a small write",
-  bound:
-    "CPU more than the disk. In a trace of a commit of 0.61 ms, the leader needed 0.11 ms to send the change to a follower. The follower began its flush 0.15 ms later (the leader flushes at the same time), flushed for 0.14 ms and responded 0.03 ms later. After another 0.08 ms the leader responded to the client. The rest was spent on waking up processes.",
   rows: () => [
     {
       metric: LATENCY,

@@ -33,8 +33,6 @@ function readsMetric(read: string, connections: number): string {
 export const httpReads: Case = {
   id: "P7",
   title: "metadata reads over HTTP",
-  bound:
-    "Many connections: the CPU time of one thread per request, because reads share controller calls. One connection: a committed read waits for a round trip to another process; the constant response of the bare Worker does not.",
   rows: (plan) => {
     const { reads, connections } = optionsOf(plan);
     return reads.flatMap((read) =>

@@ -8,8 +8,6 @@ const fillingMetric = (size: number): string => `growing to ${sizeName(size)}, p
 export const filling: Case = {
   id: "P8",
   title: "creating topics with 2,000 partitions, one after the other",
-  bound:
-    "Encoding and replicating 106 KB of records per topic, and decoding and storing them on three controllers.",
   rows: ({ sizes }) =>
     sizes.slice(1).map((size) => ({
       metric: fillingMetric(size),

@@ -24,8 +24,6 @@ const LINEAR = 1.1;
 export const growth: Case = {
   id: "P9",
   title: "growth",
-  bound:
-    "SQLite's B-trees, whose depth grows slowly. Topics that are created for a measurement are deleted again. At the two smallest sizes, the partitions of the brokers that P5 fences come on top of the stated number.",
   rows: ({ sizes }) => [
     ...sizes.map((size) => ({
       metric: grownMetric(size),
