@@ -84,8 +84,7 @@ export const LISTENER_ROWS: readonly Row[] = [
     apache: "refused",
     difference: {
       quorate: ["served"],
-      subject:
-        "a static voter on all interfaces whose own address in `controller.quorum.voters` is `0.0.0.0`",
+      subject: "a static voter whose address in `controller.quorum.voters` is `0.0.0.0`",
     },
   },
   {

@@ -126,7 +126,7 @@ const create = route({
   tag: "Cluster",
   summary: "Create the cluster",
   description:
-    "Formats all controllers. A deployment has one cluster: creating another returns 409. Repeat an interrupted request to finish it. Where authentication is required, this operation takes the bootstrap token, and its response contains the first access token. If the response was lost, the same request returns the same token, as long as that is valid.",
+    "Formats all controllers. This host serves one cluster: creating another returns 409. Repeat an interrupted request to finish it. Where authentication is required, this operation takes the bootstrap token, and its response contains the first access token. If the response was lost, the same request returns the same token, as long as that is valid.",
   createsCluster: true,
   noIdempotencyReason:
     "no cluster exists that could store it. Repeat the same request to finish an interrupted one.",
