@@ -93,7 +93,7 @@ function hasMajority(first: Quorum | undefined, second: Quorum): boolean {
 
 export function workingQuorum(leaderId: number, epoch: number): Error {
   return new Error(
-    `The quorum works: controller ${leaderId} leads a majority in epoch ${epoch}. Nothing was changed. To replace a voter, see docs/operating/runbook.md.`,
+    `The quorum works: controller ${leaderId} leads a majority in epoch ${epoch}. Nothing was changed. To replace a voter, see docs/operating/runbook.md#replace-a-lost-controller.`,
   );
 }
 

@@ -1,4 +1,4 @@
-/** The commands of docs/operating/operations.md with nginx and a stock broker. */
+/** The commands of docs/operating/runbook.md and backup.md for a service on one machine, with nginx and a stock broker. */
 
 import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -47,24 +47,28 @@ async function newMachine() {
   await shell.run(". test/docs/service-commands.sh");
   await packTarball(root);
   await shell.run(`cd ${root}`);
-  const steps = stepsOf("docs/operating/operations.md", replacements);
+  const steps = new Set([
+    ...stepsOf("docs/operating/runbook.md", replacements).filter(({ section }) =>
+      section.endsWith("on one machine"),
+    ),
+    ...stepsOf("docs/operating/backup.md", replacements),
+  ]);
   const adaptInstalledFiles = (): void => {
     for (const name of ["quorate.service", "nginx.conf"]) {
       const path = join(root, "usr/local/lib/node_modules/quorate/ops", name);
       writeFileSync(path, replaced(readFileSync(path, "utf8"), replacements));
     }
   };
-  /** Runs the remaining commands up to the end of a section. */
-  const runThrough = async (last: string): Promise<void> => {
-    for (const step of steps.splice(
-      0,
-      steps.findLastIndex(({ section }) => section === last) + 1,
-    )) {
+  const run = async (section: string): Promise<void> => {
+    const selected = [...steps].filter((step) => step.section === section);
+    expect(selected, section).not.toEqual([]);
+    for (const step of selected) {
       await shell.check(step);
+      steps.delete(step);
       if (step.command.startsWith("npm install")) adaptInstalledFiles();
     }
   };
-  return { root, shell, steps, tlsPort, runThrough };
+  return { root, shell, steps, tlsPort, run };
 }
 
 /** Links, the event stream and a connection of a bridge, through nginx. */
@@ -91,29 +95,31 @@ async function checkProxy(
   socket.terminate();
 }
 
-test("every command of the operations guide works, and the messages in the backup survive all of them", async () => {
+test("every command for a service on one machine works, and the messages in the backup survive all of them", async () => {
   const machine = await newMachine();
-  const { root, shell, steps, runThrough } = machine;
-  await runThrough("Run as a service");
+  const { root, shell, steps, run } = machine;
+  await run("Run a service on one machine");
   await expect.poll(() => shell.run("journalctl"), SOON).toContain("Press Ctrl-C");
   const { broker, session, clusterId } = await startPrintedBroker(
     await shell.run("journalctl"),
     root,
   );
   await shell.run(`ln -s ${broker.dataFolder} ${root}/var/lib/kafka`);
-  await runThrough("Back up");
+  await run("Add a TLS proxy on one machine");
+  await run("Back up to a file");
   await checkProxy(machine, clusterId);
   await session.createTopic("after-the-backup", { partitions: 1, replicationFactor: 1 });
   await broker.stop();
-  await runThrough("Restore");
+  await run("Restore a service on one machine");
   await broker.start();
   await broker.waitRunning();
   await expect.poll(() => session.listTopics()).toEqual(["orders"]);
-  await runThrough("Replace the storage of one controller");
+  await run("Move a service on one machine");
+  await run("Repair a service on one machine");
   await expect.poll(() => shell.run("quorate status"), SOON).toMatch(/^2 +\w+ +\d+ +0 /m);
   expect(await session.consume("orders", { group: "g", count: 10 })).toMatchObject({
     consumed: 10,
   });
-  expect(steps).toEqual([]);
+  expect([...steps]).toEqual([]);
   await shell.run("systemctl stop quorate");
 });

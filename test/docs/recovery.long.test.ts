@@ -1,4 +1,4 @@
-/** The commands of docs/operating/recovery.md for `quorate start` and for a deployment whose first voters were all replaced. */
+/** The recovery of docs/operating/backup.md for `quorate start` and for a deployment whose first voters were all replaced. */
 
 import { globSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";

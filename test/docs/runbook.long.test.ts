@@ -52,9 +52,9 @@ test("every command of the runbook repairs the failure of its section", async ()
   const findDisk = (n: number) =>
     `on ${n} 'rm -rf ${METADATA} && mv /var/lib/quorate/lost ${METADATA} && ${START}'`;
 
-  await repair("A disk is lost", loseDisk(2));
+  await repair("Replace a lost controller", loseDisk(2));
   await repair(
-    "A voter was set back",
+    "A controller runs on an old copy",
     `on 3 '${STOP} && cp -a ${METADATA} /var/lib/quorate/lost && ${START}' && healthy`,
     // A transfer ends only when the successor has acknowledged the whole log.
     "quorate token create --principal User:before && for n in 1 3 1; do quorate voter lead $n; done",
@@ -81,5 +81,6 @@ test("every command of the runbook repairs the failure of its section", async ()
     "A machine is retired",
     "on 4 'mkdir /etc/quorate /var/lib/quorate' && cp 127.0.0.1{1,4}/etc/systemd/system/ -rT",
   );
-  expect(steps).toEqual([]);
+  // operations.long.test.ts runs the remaining sections.
+  expect(steps.filter(({ section }) => !section.endsWith("on one machine"))).toEqual([]);
 }, 1_800_000);

@@ -7,7 +7,7 @@ export interface FaultText {
   readonly remedy: string;
 }
 
-/** docs/operating/faults.md has the same texts. */
+/** docs/operating/faults.md explains each fault in more detail. */
 export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> = {
   "state-damaged": {
     cause: "A stored row of the metadata is damaged.",
@@ -70,7 +70,7 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
     cause:
       "Controllers from before and from after a recovery or a restore are running, and they are separate quorums.",
     remedy:
-      "Run `quorate status` on both sides, and stop one side. Format new directories for its controllers, and run `quorate voter add` or `quorate voter replace`: see docs/operating/recovery.md#two-quorums.",
+      "Run `quorate status` on both sides, and stop one side. Format new directories for its controllers, and run `quorate voter add` or `quorate voter replace`: see docs/operating/backup.md#two-quorums.",
   },
   "broker-ahead": {
     cause: "Brokers have newer metadata than the quorum, so they get no further changes.",

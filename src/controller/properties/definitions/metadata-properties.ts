@@ -101,6 +101,6 @@ export const SNAPSHOT_PROPERTIES = {
   "quorate.verify.interval.ms": {
     byDefault: 86_400_000,
     min: 0,
-    doc: "Time between two [scrubs and comparisons of the state](../operating/verification.md#in-the-background); `0` switches off these and the one after a start.",
+    doc: "Time between two [scrubs and comparisons of the state](../operating/faults.md#verify-the-stored-data); `0` switches off these and the one after a start.",
   },
 } as const satisfies Definitions;
