@@ -75,7 +75,7 @@ export function refuseApacheDirectory(
   }
   if (hasApacheLog(directory)) {
     throw new Error(
-      `${directory} holds the metadata log of an Apache Kafka node. To replace that controller, ${howToAdopt}: see docs/operating/replacement.md. Nothing was changed.`,
+      `${directory} holds the metadata log of an Apache Kafka node. To replace that controller, ${howToAdopt}: see docs/operating/migration.md#replace-dedicated-controllers. Nothing was changed.`,
     );
   }
   if (isFolder || existsSync(join(directory, "bootstrap.checkpoint"))) {

@@ -29,7 +29,7 @@ type Print = (line: string) => void;
 
 const RECOVER = "Start the Quorate controller, wait until it has no fault and no lag, and stop it.";
 const NOT_MIXED =
-  "This quorum comes from an import, a restore or a recovery, and its other voters would refuse an Apache controller. Stop all of them, and use `quorate migrate export`: see docs/operating/migration.md.";
+  "This quorum comes from an import, a restore or a recovery, and its other voters would refuse an Apache controller. Stop all of them, and use `quorate migrate export`: see docs/operating/import.md.";
 
 /** Prints the plan and the result. Throws before any change if Apache could not continue as this voter. */
 export async function revertDirectory(

@@ -277,7 +277,7 @@ function configBlocker({ sentence, example }: InvalidConfig, view: MetadataView)
 
 function cloudflareBlockers(layout: Layout, view: MetadataView): string[] {
   const stop =
-    "stop the cluster, import the directories of its controllers, and reconfigure the brokers (docs/operating/migration.md#import)";
+    "stop the cluster, import the directories of its controllers, and reconfigure the brokers (docs/operating/import.md#import-stopped-controllers)";
   const combinedIds = combinedIdsOf(layout);
   const listeners =
     layout.listenerName === LISTENER_NAME ? otherListeners(view) : [layout.listenerName];

@@ -1,4 +1,4 @@
-// The routes from Apache's controllers to Quorate: which one applies to a cluster, and its steps. docs/operating/migration.md explains them.
+// The routes from Apache's controllers to Quorate: which one applies to a cluster, and its steps. docs/operating/migration.md and import.md explain them.
 
 import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
 import { BOOTSTRAP_SERVERS } from "../../../src/controller/properties/node-config.ts";
@@ -52,7 +52,7 @@ const FIRST_NEW_PORT = 19_093;
 const HTTP_NOTE =
   "HTTP: each Quorate controller also listens at 127.0.0.1:8080. If that port is in use, set quorate.http.listener=http://127.0.0.1:<port> in its properties.";
 const REVERT_NOTE =
-  "Way back: stop a Quorate controller, run `quorate migrate revert <its properties file> --execute`, and start Apache. See docs/operating/replacement.md#go-back.";
+  "Way back: stop a Quorate controller, run `quorate migrate revert <its properties file> --execute`, and start Apache. See docs/operating/migration.md#go-back.";
 
 export function combinedIdsOf({ controllers, brokerIds }: Layout): number[] {
   return controllers.map(({ id }) => id).filter((id) => brokerIds.includes(id));
@@ -73,12 +73,12 @@ function replacement(layout: Layout): Route {
   if (remaining.length === 0)
     return {
       title: "none. All controllers run Quorate",
-      guide: "replacement.md#after-the-last-controller",
+      guide: "migration.md#finish-the-migration",
       steps: [],
     };
   return {
     title: `replace the controllers one at a time. The brokers keep running${pause}`,
-    guide: "replacement.md",
+    guide: "migration.md#replace-dedicated-controllers",
     notes: [HTTP_NOTE, REVERT_NOTE],
     steps: leaderLast(remaining, leaderId).map(({ id, file }) => [
       `Stop controller ${id}, and start Quorate on its machine. Continue when no voter lags.`,
@@ -91,7 +91,7 @@ function replacement(layout: Layout): Route {
 function quorumUpgrade(layout: Layout): Route {
   return {
     title: "make the quorum dynamic, add Quorate voters, and restart the nodes one at a time",
-    guide: "combined-nodes.md#without-a-stop",
+    guide: "migration.md#move-combined-nodes",
     steps: [
       [
         "Move the voters into the log. This needs no restart, and cannot be undone.",
@@ -114,7 +114,7 @@ function newVoters(layout: Layout): Route {
   ];
   return {
     title: "add Quorate voters, and restart the nodes one at a time as brokers",
-    guide: "combined-nodes.md#without-a-stop",
+    guide: "migration.md#move-combined-nodes",
     notes: [HTTP_NOTE, REVERT_NOTE],
     steps: [
       ...added.map((one): Step => {
@@ -156,7 +156,7 @@ function stopAndImport(layout: Layout): Route {
   const combined = listed(combinedIdsOf(layout));
   return {
     title: `stop and import. The nodes ${combined} serve no messages until the last step. With Kafka 4.1 or later no stop is needed`,
-    guide: "combined-nodes.md#with-a-short-stop",
+    guide: "import.md#import-combined-nodes",
     notes: [HTTP_NOTE],
     isImport: true,
     steps: [
@@ -199,7 +199,7 @@ export function routeToCloudflare(layout: Layout): Route {
   return {
     title:
       "import the copy of a follower. The brokers restart one at a time, and have no controller for seconds",
-    guide: "to-cloudflare.md",
+    guide: "import.md#move-to-cloudflare",
     isImport: true,
     steps: [
       [

@@ -1,4 +1,4 @@
-/** Three voters that change between Apache and Quorate as docs/operating/replacement.md describes. */
+/** Three voters that change between Apache and Quorate as docs/operating/migration.md#replace-dedicated-controllers describes. */
 
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";

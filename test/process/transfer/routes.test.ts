@@ -48,9 +48,9 @@ test("dedicated controllers are replaced one at a time, the leader last", () => 
       Not all controllers were checked. Run this command on the machine of each, with its properties file.
 
     Route: replace the controllers one at a time. The brokers keep running.
-    Guide: docs/operating/replacement.md
+    Guide: docs/operating/migration.md#replace-dedicated-controllers
     HTTP: each Quorate controller also listens at 127.0.0.1:8080. If that port is in use, set quorate.http.listener=http://127.0.0.1:<port> in its properties.
-    Way back: stop a Quorate controller, run \`quorate migrate revert <its properties file> --execute\`, and start Apache. See docs/operating/replacement.md#go-back.
+    Way back: stop a Quorate controller, run \`quorate migrate revert <its properties file> --execute\`, and start Apache. See docs/operating/migration.md#go-back.
       1. Stop controller 1, and start Quorate on its machine. Continue when no voter lags.
            quorate controller controller-1.properties --adopt
            kafka-metadata-quorum.sh --bootstrap-controller 127.0.0.1:29091,127.0.0.1:29092,127.0.0.1:29093 --command-config client.properties describe --replication
@@ -68,9 +68,9 @@ test("combined nodes get voters with free ids and ports, and the cluster id is q
   const { text } = report([COMBINED]);
   expect(text.slice(text.indexOf("Route:"))).toMatchInlineSnapshot(`
     "Route: add Quorate voters, and restart the nodes one at a time as brokers.
-    Guide: docs/operating/combined-nodes.md#without-a-stop
+    Guide: docs/operating/migration.md#move-combined-nodes
     HTTP: each Quorate controller also listens at 127.0.0.1:8080. If that port is in use, set quorate.http.listener=http://127.0.0.1:<port> in its properties.
-    Way back: stop a Quorate controller, run \`quorate migrate revert <its properties file> --execute\`, and start Apache. See docs/operating/replacement.md#go-back.
+    Way back: stop a Quorate controller, run \`quorate migrate revert <its properties file> --execute\`, and start Apache. See docs/operating/migration.md#go-back.
       1. On 127.0.0.1, write controller-3000.properties with the security and controller properties of a former controller, a new log.dirs, and these. Then start the controller, and add it.
            process.roles=controller
            node.id=3000
@@ -115,7 +115,7 @@ test("the route to Cloudflare stops the active controller last", () => {
   const { text } = report([], { to: "cloudflare" });
   expect(text.slice(text.indexOf("Route:"))).toMatchInlineSnapshot(`
     "Route: import the copy of a follower. The brokers restart one at a time, and have no controller for seconds.
-    Guide: docs/operating/to-cloudflare.md
+    Guide: docs/operating/import.md#move-to-cloudflare
       1. Deploy with CONTROLLER_IDS = "1,2,3" and the properties of the controllers, and create no cluster. Export BOOTSTRAP_TOKEN, and the URL as GATEWAY.
            quorate cluster list --url $GATEWAY
       2. Restart the brokers one at a time with this property. Keep controller.quorum.voters if they have it.
