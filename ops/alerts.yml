@@ -13,7 +13,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "Metadata cannot be changed and brokers cannot start. Check quorate_controller_up."
+          summary: "No controller is active, so metadata cannot be changed and brokers cannot start. Check quorate_controller_up."
       - alert: SeveralActiveControllers
         expr: sum without (controller_id) (kafka_controller_kafkacontroller_activecontrollercount) > 1
         for: 1m
@@ -31,13 +31,13 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "Partitions refuse producers with acks=all. quorate partition list --state under-min-isr shows which."
+          summary: "Some partitions are under min ISR, and refuse producers with acks=all. quorate partition list --state under-min-isr shows which."
       - alert: AtMinIsr
         expr: max without (controller_id) (quorate_at_min_isr_partitions) > 0
         for: 30m
         labels: { severity: warning }
         annotations:
-          summary: "Partitions refuse producers with acks=all if one more replica fails. quorate partition list --state at-min-isr shows which."
+          summary: "Some partitions are at min ISR, and will refuse producers with acks=all if one more replica fails. quorate partition list --state at-min-isr shows which."
       - alert: LongMaintenance
         expr: max without (controller_id) (quorate_broker_maintenance) > 0
         for: 1h
@@ -49,7 +49,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "A certificate in the {{ $labels.store }} of listener {{ $labels.listener }} has expired, or does within 7 days. See docs/operating/tls.md#renewal."
+          summary: "A certificate in the {{ $labels.store }} of listener {{ $labels.listener }} has expired, or expires within 7 days. See docs/operating/tls.md#renewal."
       - alert: FencedBrokers
         expr: max without (controller_id) (kafka_controller_kafkacontroller_fencedbrokercount) > 0
         for: 5m
@@ -95,7 +95,7 @@ groups:
         expr: max without (controller_id) (increase(kafka_controller_controllerstats_uncleanleaderelections_total[10m])) > 0
         labels: { severity: warning }
         annotations:
-          summary: "A partition leader was elected that may lack acknowledged records."
+          summary: "An unclean election has chosen a partition leader that may lack acknowledged records."
   # One rule for each fault. A repair can end between two scrapes, so a rule fires until 15 minutes after the start of a fault.
   - name: quorate-faults
     rules:
@@ -133,7 +133,7 @@ groups:
         expr: quorate_controller_fault{fault="state-diverged"} == 1 or increase(quorate_controller_faults_total{fault="state-diverged"}[15m]) > 0
         labels: { severity: critical }
         annotations:
-          summary: "Controller {{ $labels.controller_id }} has other metadata than the majority, also after a repair. See docs/operating/faults.md#state-diverged."
+          summary: "Controller {{ $labels.controller_id }} has different metadata than the majority, even after a repair. See docs/operating/faults.md#state-diverged."
       - alert: RecordRejected
         expr: quorate_controller_fault{fault="record-rejected"} == 1 or increase(quorate_controller_faults_total{fault="record-rejected"}[15m]) > 0
         labels: { severity: warning }
@@ -177,7 +177,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "Controller {{ $labels.controller_id }} has lost contact with all brokers, and holds their fencing back. See docs/operating/faults.md#brokers-silent."
+          summary: "Controller {{ $labels.controller_id }} has lost contact with all brokers, and has suspended fencing. See docs/operating/faults.md#brokers-silent."
       - alert: DiskFull
         expr: quorate_controller_fault{fault="disk-full"} == 1 or increase(quorate_controller_faults_total{fault="disk-full"}[15m]) > 0
         labels: { severity: critical }

@@ -4,5 +4,5 @@ description: A quorum of KRaft controllers for Apache Kafka brokers
 type: application
 version: 1.0.0
 appVersion: 1.0.0
-# The node id of a controller is the label with the index of its pod.
+# A controller reads its node id from the pod index label, which Kubernetes sets from 1.28 on.
 kubeVersion: ">=1.28.0-0"

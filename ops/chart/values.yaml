@@ -1,8 +1,9 @@
-# docs/operating/kubernetes.md is the guide.
+# The values of the Quorate chart. See docs/operating/kubernetes.md for the installation.
 
-# Required. The same as for the brokers; `quorate random-uuid` prints a new one.
+# Required. The id of the Kafka cluster, which the brokers also use. `quorate random-uuid` prints a new one.
 clusterId: ""
-# Required. A Secret whose key `token` has at least 32 random characters. The token of the administrator is derived from it.
+# Required. The name of a Secret whose key `token` has at least 32 random characters.
+# The controllers derive the administrator's access token from it.
 bootstrapTokenSecret: ""
 
 image:
@@ -13,32 +14,36 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# The first voters: 1, 3 or 5. This and `firstNodeId` cannot change after the installation.
+# The number of voters of a new cluster: 1, 3 or 5. It cannot change after the installation.
 replicas: 3
-# No broker may have the id of a controller. The pods are named after the ids.
+# The node id of the first controller. The others count up from it, and each pod is named after its id.
+# No broker may have one of these ids. It cannot change after the installation.
 firstNodeId: 3000
-# Further controllers. Each is ready when `quorate voter add` has made it a voter.
+# The number of controllers added later. Each pod becomes ready after you run `quorate voter add` for it.
 additionalReplicas: 0
-# Whether controllers whose volumes are all empty start a new cluster. Set it to false after the installation.
+# Whether the controllers start a new cluster when all volumes are empty. Set it to false after the
+# installation, so that losing all volumes does not create an empty cluster.
 newCluster: true
-# The Kafka release of a new cluster, such as "3.9". Default: 4.0.
+# The Kafka release of the oldest broker of a new cluster, such as "3.9". Default: 4.0.
 releaseVersion: ""
 
-# Properties of the controllers, with texts as values: docs/reference/configuration.md.
+# Controller properties. Write each value as a string. See docs/reference/configuration.md.
 properties: {}
-# Further variables of the containers, such as DELEGATION_TOKEN_SECRET_KEY from a Secret.
+# Additional environment variables of the containers, such as DELEGATION_TOKEN_SECRET_KEY from a Secret.
 env: []
 
 tls:
-  # A Secret with the certificate of all controllers. Without it both listeners are unencrypted.
+  # The name of a Secret with the certificate that all controllers share.
+  # Without it, the controller listener and the HTTP API are unencrypted.
   secret: ""
-  # The key of that Secret with the private key and the chain, and the one with the trusted authorities.
+  # The entry of that Secret with the private key and the certificate chain, as PEM.
   keystore: tls-combined.pem
+  # The entry of that Secret with the trusted certificate authorities, as PEM.
   truststore: ca.crt
-  # The principal of that certificate. No other one can act as a voter.
+  # The principal of that certificate. Only this principal can act as a voter.
   principal: User:CN=quorate
 
-# The lists contain peers, as in `from` of a NetworkPolicy. The pods of this release are always allowed.
+# Both lists have the format of `from` in a NetworkPolicy. The pods of this release are always allowed.
 networkPolicy:
   enabled: true
   # The brokers and Kafka tools that may reach the controller listener. Default: all pods of this namespace.
@@ -50,23 +55,25 @@ networkPolicy:
 
 storage:
   size: 10Gi
-  # Default: that of the Kubernetes cluster.
+  # Default: the default storage class of the Kubernetes cluster.
   className: ""
 
-# A pod is not ready before its former address has left the caches of CoreDNS and of the brokers' JVMs.
+# A restarted pod has a new IP address. It stays unready for this time, so that CoreDNS and the brokers'
+# JVMs forget the old address before a rolling update stops the next pod.
 dnsCacheSeconds: 30
 clusterDomain: cluster.local
 
-# `required` keeps the pods on different nodes, and `preferred` tries to.
+# `required` runs each pod on a different node. `preferred` lets pods share a node if necessary.
 antiAffinity: required
 topologySpreadConstraints: []
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
 podAnnotations: {}
+# An idle controller uses about 280 MB of memory, and about 500 MB after heavy load.
 resources:
   requests: { cpu: 250m, memory: 1Gi }
-# On OpenShift, set the three ids to null.
+# On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 1000
@@ -75,7 +82,7 @@ podSecurityContext:
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: { type: RuntimeDefault }
 
-# For the Prometheus Operator.
+# Creates a ServiceMonitor, so that the Prometheus Operator scrapes every pod.
 serviceMonitor:
   enabled: false
   # A Secret whose key `token` is an access token with DESCRIBE on the cluster.
@@ -83,12 +90,13 @@ serviceMonitor:
   interval: 30s
   labels: {}
 
+# Creates a CronJob that backs up the metadata. The backups contain credentials.
 backup:
   enabled: false
   # A Secret whose key `token` is an access token with CLUSTER_ACTION on the cluster.
   tokenSecret: ""
-  # An existing volume claim for the files.
+  # The name of an existing volume claim that stores the backups.
   claim: ""
   schedule: "0 * * * *"
-  # The number of files to keep.
+  # The number of backups to keep. The job deletes older ones.
   count: 168

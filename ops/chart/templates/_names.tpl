@@ -1,4 +1,4 @@
-{{/* Short enough for the label with the revision of a pod, and for the names of the jobs. */}}
+{{/* The name is truncated, because Kubernetes appends to it in the revision label of a pod and in job names. */}}
 {{- define "quorate.name" -}}
 {{- ternary .Release.Name (print .Release.Name "-quorate") (contains "quorate" .Release.Name) | trunc 44 | trimSuffix "-" -}}
 {{- end }}

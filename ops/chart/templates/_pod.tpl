@@ -1,7 +1,7 @@
 {{/* What the pods of the controllers and of the backups have in common. */}}
 {{- define "quorate.pod" -}}
 automountServiceAccountToken: false
-# A Service named kafka would add variables that look like properties.
+# Service links are off, because a Service named kafka would add KAFKA_* variables, which a controller reads as properties.
 enableServiceLinks: false
 securityContext: {{ toJson .Values.podSecurityContext }}
 imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
@@ -29,7 +29,7 @@ securityContext:
 {{- end }}
 {{- end }}
 
-{{/* The properties as variables. They do not depend on additionalReplicas, so a change of that restarts no voter. */}}
+{{/* The properties as variables. They do not depend on additionalReplicas, so adding a controller restarts no voter. */}}
 {{- define "quorate.properties" -}}
 {{- $properties := dict
   "process.roles" "controller"

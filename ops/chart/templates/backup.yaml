@@ -9,7 +9,7 @@ spec:
   concurrencyPolicy: Forbid
   jobTemplate:
     spec:
-      # A job that cannot start would otherwise forbid all later ones.
+      # Jobs do not overlap, so without a deadline a job that cannot start would block all later ones.
       activeDeadlineSeconds: 1800
       template:
         metadata:
@@ -43,7 +43,7 @@ spec:
             - { name: backups, persistentVolumeClaim: { claimName: {{ quote .Values.backup.claim }} } }
             {{- with .Values.tls }}
             {{- if .secret }}
-            # Without the private key.
+            # The job mounts only the trusted authorities, not the private key.
             - name: tls
               secret:
                 secretName: {{ quote .secret }}

@@ -1,4 +1,4 @@
-# Gives each pod its name. Voters must reach each other before they are ready.
+# Gives each pod a DNS name. It includes unready pods, because voters must reach each other to become ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -12,7 +12,7 @@ spec:
     - { name: controller, port: 9093 }
     - { name: http, port: 8080 }
 ---
-# Leads HTTP clients to the pods that are ready.
+# Routes HTTP clients to the pods that are ready.
 apiVersion: v1
 kind: Service
 metadata:

@@ -14,12 +14,12 @@ spec:
   replicas: {{ add .Values.replicas .Values.additionalReplicas }}
   ordinals:
     start: {{ int .Values.firstNodeId }}
-  # No pod is ready without the others. A rolling update still replaces one at a time.
+  # The pods start in parallel, because none becomes ready without a majority. A rolling update still replaces one at a time.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
       {{- include "quorate.selector" . | nindent 6 }}
-      # A selector cannot change, so Kubernetes refuses other voters also if the chart is rendered without it.
+      # A selector is immutable, so this label blocks a change of the first voters even if Helm cannot look up the StatefulSet.
       quorate/first-voters: {{ $voters }}
   template:
     metadata:
@@ -75,7 +75,7 @@ spec:
             periodSeconds: 10
             failureThreshold: 2
             timeoutSeconds: 10
-          # Passes also without a majority, which no restart would bring back. An overloaded node gets three minutes.
+          # Passes even without a majority, because a restart would not restore it. Three minutes allow for an overloaded node.
           livenessProbe:
             exec: { command: [quorate-health, alive] }
             initialDelaySeconds: 60
