@@ -1,4 +1,7 @@
-/** The votes of one election: granted, refused, and the time of the next round for voters that did neither. */
+/**
+ * Counts the votes of one election. The candidate asks in rounds, and each round repeats the request to the voters that
+ * have not granted their vote.
+ */
 
 export class Ballot {
   readonly granted = new Set<number>();

@@ -30,7 +30,9 @@ import { drawElectionTimeoutMs, type RaftTiming } from "./timeouts/timing.ts";
 export interface ReplicaClock {
   /** The time for the timestamps of batches. */
   timeMs(nowMs: number): number;
-  /** False while the clock is wrong and another voter may win the election. */
+  /**
+   * Whether this replica may become a candidate. False while its clock is wrong and another voter could win instead.
+   */
   mayStand(nowMs: number): boolean;
 }
 
@@ -40,8 +42,8 @@ export interface ReplicaOptions {
   readonly clusterId: string;
   readonly nodeId: number;
   /**
-   * An anonymous replica only copies the log. It is no voter, whatever the log says. Its fetches have no replica id, so no leader
-   * tracks it or counts it towards a majority.
+   * An anonymous replica (`quorate follow`) only copies the log. It is never a voter, even if the log lists its node
+   * id. Its fetches have no replica id, so the leader neither tracks it nor counts it towards a majority.
    */
   readonly isAnonymous?: boolean;
   readonly directoryId: Uuid;
@@ -49,17 +51,19 @@ export interface ReplicaOptions {
   readonly listenerName: string;
   /** The advertised listeners. Without any, the endpoints of this replica are those in the voter set. */
   readonly advertised?: readonly Endpoint[];
-  /** Whether this voter is known not to respond at its address in the voter set. By default it responds there. */
+  /** Whether this voter is known to be unreachable at its address in the voter set. False by default. */
   readonly hasMoved?: () => boolean;
   readonly log: RaftLog;
   readonly snapshots: Snapshots;
   /** Protects the data of brokers. Without it observers are served as Kafka's controllers serve them. */
   readonly guard?: ObserverGuard;
-  /** Without it `nowMs` counts as right. */
+  /** The default trusts `nowMs`. */
   readonly clock?: ReplicaClock;
   /** Whether another voter is an Apache controller. By default none is. */
   readonly isApache?: (id: number) => boolean;
-  /** Whether this quorum has stopped working, and a recovery has created another one that has had a leader. */
+  /**
+   * Whether a recovery has replaced this quorum: this one has stopped working, and a newer one has elected a leader.
+   */
   readonly isReplaced?: (nowMs: number) => boolean;
   /** The bytes that the host can buffer for one more response to an observer. No limit by default. */
   readonly observerPartBytes?: (() => number) | undefined;
@@ -71,7 +75,7 @@ export interface ReplicaOptions {
   /** Where an observer looks for the leader, in addition to the voters that it knows. */
   readonly bootstrapServers?: readonly Address[];
   readonly timing: RaftTiming;
-  /** How long this voter waits to hear of the logs of all others before it takes part in an election; 0 by default. */
+  /** The longest start wait (see `eligibility.ts`); 0 by default. */
   readonly startWaitMs?: number;
   /** How long the sole voter of a dynamic quorum listens for other voters before it leads; 0 by default. */
   readonly soleStartWaitMs?: number;
@@ -91,10 +95,12 @@ interface ReachableLeader {
   readonly endpoint: Endpoint;
 }
 
-/** Of Vote, BeginQuorumEpoch, EndQuorumEpoch and FetchSnapshot. */
+/** The first version of Vote, BeginQuorumEpoch, EndQuorumEpoch and FetchSnapshot whose responses have NodeEndpoints. */
 export const FIRST_VERSION_WITH_NODE_ENDPOINTS = 1;
 
-/** Equals no node id, no id of a bootstrap server, and not the -1 of an unknown leader. */
+/**
+ * The id of an anonymous replica. It differs from every node id, every id of a bootstrap server, and -1 (no leader).
+ */
 const ANONYMOUS_ID = Number.MIN_SAFE_INTEGER;
 
 export class Core {
@@ -128,7 +134,10 @@ export class Core {
   highWatermark = -1;
   /** Follower: the last time at which it had every record that the leader had committed. */
   lastCaughtUpMs = Number.NEGATIVE_INFINITY;
-  /** Anonymous replica: since when all responses that name a leader have named one of this epoch, which is before its own. */
+  /**
+   * Anonymous replica: set while all responses name a leader of an epoch before this replica's own. It has that epoch,
+   * and the times of the first and the last such response.
+   */
   earlierLeader: { readonly epoch: number; readonly firstMs: number; lastMs: number } | null = null;
   /** Time of the last message of a leader; null if there was none, or if this replica has led since then. */
   leaderContactMs: number | null = null;
@@ -136,13 +145,15 @@ export class Core {
   lastLeader: EpochLeader | undefined;
   /** The records below this offset may have been acknowledged to a leader. */
   acknowledgedEndOffset: number;
-  /** The high watermark at which this replica has resigned because it could not commit; null if it has not. */
+  /** The high watermark at the time when this replica resigned because it could not commit; null if it has not. */
   stalledOffset: number | null = null;
   /** Rounds of vote requests since this replica last had a leader. */
   electionRounds = 0;
   /** Bytes of the log that were read for fetches since the last `takeEffects`. */
   fetchedBytes = 0;
-  /** The part of them for voters, which must not wait for the fetches of observers. */
+  /**
+   * The part of `fetchedBytes` that was read for voters. It has its own limit, so that observers cannot delay a commit.
+   */
   voterFetchedBytes = 0;
   /** The snapshot that this replica is fetching from the leader. */
   download: SnapshotDownload | null = null;
@@ -178,11 +189,12 @@ export class Core {
     this.acknowledgedEndOffset = options.log.endOffset;
     this.eligibility = new Eligibility(options.log, this.quorumState, options.timing);
     const { startWaitMs = 0, soleStartWaitMs = 0 } = options;
-    // It serves its copy also while no leader responds.
+    // An anonymous replica serves reads even if no leader responds, so it starts from the stored high watermark.
     if (this.isAnonymous) this.raiseHighWatermark(this.committedEndOffset || -1);
     else if (this.peers.length > 0)
       this.eligibility.waitForVoters(this.peers, startWaitMs, this.nowMs);
-    // A log that is fetched again passes through earlier voters.
+    // A voter that is fetching a lost log again (it has a floor) may only seem to be the sole voter, because its log
+    // has not reached the later voter sets yet.
     else if (soleStartWaitMs > 0 && this.voters.isInLog && this.quorumState.floor === null)
       this.eligibility.waitAsSoleVoter(this.nowMs + soleStartWaitMs);
   }
@@ -193,12 +205,18 @@ export class Core {
     return Math.max(highWatermark, log.committedEndOffset, snapshots.latest?.endOffset ?? 0);
   }
 
-  /** An Apache leader has the whole fetch timeout to respond, because its operator has chosen that for the pauses of its JVM. */
+  /**
+   * Whether this follower checks if its leader is alive (`leader-check.ts`). An Apache leader is not checked: its
+   * operator has chosen the fetch timeout to allow for pauses of the JVM.
+   */
   get checksLeader(): boolean {
     return !this.isAnonymous && !this.isApache(this.quorumState.leaderId);
   }
 
-  /** How long a follower waits for a response. Without checks of the leader, an adapted timeout would delay the failover. */
+  /**
+   * How long a follower waits for a response to a fetch. For an Apache leader this timeout is the only way to detect
+   * silence, so it is never lengthened.
+   */
   get leaderTimeoutMs(): number {
     return (this.isApache(this.quorumState.leaderId) ? this.timing : this.timeouts).fetchTimeoutMs;
   }
@@ -207,12 +225,18 @@ export class Core {
     return this.voters.has(this.self);
   }
 
-  /** An Apache voter repeats the epoch and the leader's address that any broker tells it, also where the voters are bound. */
+  /**
+   * True for a voter in a quorum with Apache voters. An Apache controller accepts an epoch and the address of a leader
+   * from any broker, and repeats them in its responses. A broker could thus bypass `quorate.voter.principals`.
+   */
   get distrustsResponses(): boolean {
     return this.peers.some((id) => this.isApache(id)) && this.isVoter;
   }
 
-  /** Notes the leader's address in a response. Beside Apache voters only the leader announces it, because a voter logs in there. */
+  /**
+   * Notes the leader's address from a response, unless `distrustsResponses`: a voter sends its credentials to that
+   * address. It then relies on the leader's own announcement.
+   */
   onNodeEndpoints(...response: Parameters<PeerEndpoints["onNodeEndpoints"]>): void {
     if (response[0].length > 0 && !this.distrustsResponses)
       this.endpoints.onNodeEndpoints(...response);
@@ -268,9 +292,12 @@ export class Core {
     return this.endpoints.find(id, this.voters.voters, this.quorumState.epoch);
   }
 
-  /** The end of an election that begins now in `epoch`. Each epoch after the last one in the log counts as failed. */
+  /**
+   * The deadline for an election that begins now in `epoch`. Every leader writes a record, so each epoch between the
+   * last one in the log and `epoch` counts as a failed election, which lengthens the timeout.
+   */
   electionDeadlineMs(epoch = this.quorumState.epoch): number {
-    // A replica that is merely behind a known leader has to return to it soon.
+    // If the epoch has a known leader, the missing epochs only mean that this log is behind.
     const hasLeader = epoch === this.quorumState.epoch && this.quorumState.leaderId >= 0;
     const failedElections = hasLeader ? 0 : epoch - this.log.lastEpoch - 1;
     return this.nowMs + drawElectionTimeoutMs(this.timing, this.prng, failedElections);
@@ -308,7 +335,11 @@ export class Core {
 /** Causes for which a follower gives up a leader that may be alive. */
 const SILENCE: readonly RoleCause[] = ["leader-silent", "fetch-timeout"];
 
-/** The high watermark that a leader sends to replicas; -1 until a record of its epoch is committed. */
+/**
+ * The high watermark that a leader sends to replicas; -1 until a record of its epoch is committed. Before that its
+ * value can be lower than one that the previous leader has sent, and Apache replicas exit if the high watermark
+ * decreases.
+ */
 export function exposedHighWatermark(core: Core, role: Leader): number {
   return core.highWatermark > role.epochStartOffset ? core.highWatermark : -1;
 }

@@ -1,3 +1,5 @@
+/** Passes each request, response, failure and deadline to the handler for its API and for the current role. */
+
 import type { ApiName, RequestOf, ResponseOf } from "../protocol/apis.ts";
 import type { Core } from "./core.ts";
 import { onDescribeQuorum } from "./describe-quorum.ts";

@@ -1,4 +1,12 @@
-/** The candidate's side of an election: rounds of pre-votes, then rounds of votes, until a replica becomes the leader. */
+/**
+ * The candidate's side of an election, which has two phases:
+ * 1. As a prospective replica it asks for pre-votes (KIP-996). That changes no epoch and no stored state.
+ * 2. With a majority of pre-votes it becomes a candidate: it enters the next epoch, votes for itself, and asks for
+ *    votes.
+ *
+ * Without the first phase, a voter that is cut off would enter a new epoch at every timeout. On its return, its high
+ * epoch would depose a leader that has worked all the time.
+ */
 
 import type { VoteResponse } from "../protocol/messages/quorum/vote.ts";
 import { Ballot } from "./ballot.ts";
@@ -14,11 +22,18 @@ import { drawElectionBackoffMs } from "./timeouts/timing.ts";
 import { becomeFollower, becomeUnattached, learnEpoch, startElection } from "./transitions.ts";
 import { mayStand } from "./vote-rules.ts";
 
-/** Enters the initial role, which follows from the stored election. */
+/**
+ * Enters the role that follows from the stored election after a start.
+ *
+ * A replica that was the leader does not continue to lead its epoch. Suppose that it sent a batch at offset 120 to a
+ * follower, and crashed before writing it. If it continued, it would write another batch with the same offset and
+ * epoch, and no fetch could reveal that the two logs differ.
+ */
 export function enterInitialRole(core: Core): void {
   const { quorumState, log, self } = core;
   const hasLedThisEpoch = quorumState.leaderId === self.id && quorumState.epoch >= log.lastEpoch;
-  // A first voter that fetches its log again knows no peers yet, but cannot begin the next epoch as a sole voter does.
+  // A sole voter need not resign, because it can begin the next epoch at once. A voter that is fetching a lost log
+  // again may know no peers either, but it may not be a candidate.
   if (hasLedThisEpoch && (core.peers.length > 0 || !mayStand(core))) {
     const electionDeadlineMs = core.electionDeadlineMs();
     quorumState.transitionToResigned("started", { electionDeadlineMs });
@@ -35,7 +50,7 @@ export function enterInitialRole(core: Core): void {
   } else {
     becomeUnattached(core, quorumState.epoch, "started");
   }
-  // After a start no leader is known. If there is one, the voters refuse the pre-vote and name it.
+  // This replica knows no leader. If there is one, the other voters refuse the pre-vote and name it.
   if (quorumState.role.kind === "unattached" && core.isVoter) {
     startElection(core, { atOnce: false, cause: "started" });
   }
@@ -66,7 +81,7 @@ function driveProspective(core: Core, role: Prospective): void {
   const { nowMs, quorumState } = core;
   const isRefused = role.ballot.refused.size >= core.majority;
   const isLate = nowMs >= role.electionDeadlineMs;
-  // A replica that has sent no request yet, because it waited or deferred to others, sends one before it gives up.
+  // A replica that has only waited so far, for example for another candidate, asks once before it gives up.
   const isFirstRound = isLate && !role.ballot.hasStarted;
   if (isRefused || (isLate && !isFirstRound)) {
     // Without support the other voters probably still have a leader, so this replica follows the last one it knows.
@@ -76,7 +91,8 @@ function driveProspective(core: Core, role: Prospective): void {
     }
   }
   const isDue = isFirstRound || nowMs >= role.ballot.nextRoundMs;
-  // A leader that announces itself without an endpoint ends each election before it is late.
+  // Do not wait for the deadline if only the address of the leader is missing: each announcement of that leader ends
+  // the election, so the deadline would never be reached.
   if (isLate || (isDue && lacksLeaderEndpoint(core))) askBootstrapServer(core);
   if (isLate) role.electionDeadlineMs = core.electionDeadlineMs();
   if (isDue) requestVotes(core, role);
@@ -99,7 +115,8 @@ function requestVotes(core: Core, role: Prospective | Candidate): void {
   role.ballot.nextRoundMs =
     core.nowMs + Math.max(1, drawElectionBackoffMs(core.timing, core.prng, core.electionRounds));
   const preVote = role.kind === "prospective";
-  // Voters answer a pre-vote without writing to the disk, so a late answer is a lost one. It must not delay the next round.
+  // A pre-vote needs no disk write, so its timeout is not lengthened for slow disks. A lost request would otherwise
+  // delay the next round.
   const { requestTimeoutMs } = preVote ? core.timing : core.timeouts;
   for (const id of role.ballot.startRound(core.peers)) {
     core.outbox.send(
@@ -147,8 +164,11 @@ export function onVoteResponse(
 }
 
 /**
- * Defers to another prospective replica whose pre-vote was just granted, so that they do not split the vote. The replica
- * whose log ends later (by epoch, then offset) goes first, then the larger id. A replica that has sent no requests yet always defers.
+ * Postpones this election in favour of `other`, whose pre-vote this replica has just granted.
+ *
+ * When a leader dies, both followers notice at once. If each granted the pre-vote of the other and went on, both would
+ * become candidates and vote for themselves, and neither would win. So only one continues: the one whose log ends
+ * later, or else the one with the larger id. A replica that has sent no requests yet always defers.
  */
 export function deferTo(core: Core, role: Prospective, other: ReplicaKey & EpochEnd): void {
   const order = compareEnds(endOf(core.log), other);

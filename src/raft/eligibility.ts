@@ -1,6 +1,6 @@
 /**
- * What a voter knows beyond Raft's state: the waits after its start, and a batch that it has rejected. `vote-rules.ts` decides
- * about votes from these facts.
+ * Tracks the facts that limit a voter beyond Raft's rules: the waits after its start, and a batch that it has rejected.
+ * `vote-rules.ts` decides about votes from these facts.
  */
 
 import { majorityOf } from "./progress/high-watermark.ts";
@@ -21,15 +21,24 @@ export interface Rejection {
 }
 
 /**
- * After a start, the last records and votes may be lost without a trace: a damaged last transaction looks like an interrupted
- * one. The voter therefore compares its log and its epoch with those of all others before it takes part in an election.
+ * The start wait. A voter may have lost its last writes without any sign, because a damaged last transaction looks like
+ * one that a crash has interrupted. For example:
+ * 1. Voters 1 and 2 commit the record at offset 119. Voter 3 does not have it.
+ * 2. All three restart, and voter 2 has lost the record.
+ * 3. Voter 3 asks for votes first. Its log is as long as that of voter 2, so Raft would let voter 2 elect it, and the
+ *    committed record would be lost.
+ *
+ * A voter therefore first collects the log ends of all other voters, and grants no vote meanwhile. It then votes only
+ * for a log that is as long as the longest of them. Each phase has a timeout, so that a voter that is down cannot block
+ * elections.
  */
 interface StartWait {
   readonly durationMs: number;
   readonly voterCount: number;
   untilMs: number;
+  /** The voters that have not reported the end of their log. */
   readonly unheard: Set<number>;
-  /** Those of them that have not reported their epoch either. */
+  /** The unheard voters that have not reported their epoch either. An Apache follower reports only its epoch. */
   readonly withoutEpoch: Set<number>;
   longest: EpochEnd;
 }
@@ -38,12 +47,12 @@ interface StartWait {
 export interface VoterPosition {
   readonly id: number;
   readonly epoch: number;
-  /** The end of the voter's log, or of the log that it has lost and not fetched again. */
+  /** The end of the voter's log, or its floor if that is later. */
   readonly logEnd: EpochEnd;
   readonly isLeader: boolean;
   /** True for an Apache follower, which reveals only its epoch. `logEnd` then means nothing. */
   readonly isLogUnknown?: boolean | undefined;
-  /** That of an Apache leader, which may send it only with the next records. */
+  /** The high watermark of an Apache leader, whose fetch responses may not carry it until the next records. */
   readonly highWatermark?: number | undefined;
 }
 
@@ -52,7 +61,7 @@ export class Eligibility {
   readonly #quorumState: QuorumState;
   readonly #timing: RaftTiming;
   #startWait: StartWait | null = null;
-  /** The highest epoch of another voter during the wait. This voter may have voted in it. */
+  /** The highest epoch that another voter has reported during the start wait. This voter may have voted in it. */
   #reportedEpoch = -1;
   #mayAcknowledge = true;
   /** The end of the wait of a sole voter; null if it does not wait. */
@@ -66,12 +75,12 @@ export class Eligibility {
     this.#timing = timing;
   }
 
-  /** The end of the log, or of the log that this voter has lost and not fetched again. */
+  /** The end of the log, or the floor (see `ElectionState.floor`) if that is later. */
   get logEnd(): EpochEnd {
     return later(endOf(this.#log), this.#quorumState.floor);
   }
 
-  /** The voters whose logs this replica still waits to hear of. */
+  /** The voters that have not reported their logs yet during the start wait. */
   get unheardVoters(): readonly number[] {
     return [...(this.#startWait?.unheard ?? [])];
   }
@@ -80,15 +89,20 @@ export class Eligibility {
     return this.#soleUntilMs !== null;
   }
 
-  /** True if that wait has revealed another leader or a longer log. Neither can exist while this replica is the sole voter. */
+  /**
+   * True if the wait of a sole voter has revealed another leader or a longer log. A real sole voter would find neither,
+   * so the storage of this replica is an outdated copy.
+   */
   get isOvertaken(): boolean {
     const isFollower = this.#quorumState.role.kind === "follower";
     return this.waitsAsSoleVoter && (this.#isOvertaken || isFollower);
   }
 
   /**
-   * False while this voter may have forgotten that it has elected another leader. Its former leader could then commit records
-   * and confirm reads with its help.
+   * Whether this voter may fetch and confirm reads. Suppose that voter 2 has helped to elect voter 3 in epoch 8, and
+   * has lost that vote in a crash. It starts as a follower of leader 1 in epoch 7. With its acknowledgements, the
+   * replaced leader could commit records that leader 3 lacks. So voter 2 waits until it knows the epochs of enough
+   * voters to rule that out.
    */
   get mayAcknowledge(): boolean {
     return this.#mayAcknowledge;
@@ -123,8 +137,9 @@ export class Eligibility {
   }
 
   /**
-   * The log may be an older copy from before other voters were added. They would follow this replica if it led, so it first gives
-   * them the time to announce their leader or to ask for its vote.
+   * Keeps a sole voter from leading until `untilMs`. Its disk may have been restored from a time before other voters
+   * were added, and they would follow it if it led. The wait gives them time to announce their leader or to ask for its
+   * vote.
    */
   waitAsSoleVoter(untilMs: number): void {
     this.#soleUntilMs = untilMs;
@@ -147,7 +162,7 @@ export class Eligibility {
     return true;
   }
 
-  /** The replica has every record that the leader has committed, and therefore every one that it may have lost. */
+  /** Ends the start wait. The replica has all committed records, including any that it had lost. */
   onCaughtUp(): void {
     this.#startWait = null;
   }
@@ -160,13 +175,13 @@ export class Eligibility {
       this.#limitVote(started, nowMs);
     if (started !== null && nowMs >= started.untilMs) this.#startWait = null;
     const { role } = this.#quorumState;
-    // The time without a fetch says nothing about the leader.
+    // The follower has sent no fetch in this time, so the time must not count towards the fetch timeout.
     if (!this.#mayAcknowledge && role.kind === "follower") role.fetchedMs = nowMs;
     const wait = this.#startWait;
-    // This voter and the unheard ones must be too few to have elected a leader.
+    // If this voter and those with an unknown epoch are a majority, they may have elected a newer leader.
     this.#mayAcknowledge =
       wait === null || wait.withoutEpoch.size + 1 < majorityOf(wait.voterCount);
-    // The end of the log may still be dropped.
+    // A batch that cannot be applied may still be dropped, so the end of the log does not count yet.
     if (this.#log.applyFailure != null) return;
     const { floor } = this.#quorumState;
     if (floor !== null && compareEnds(endOf(this.#log), floor) >= 0) this.#quorumState.clearFloor();
@@ -180,9 +195,9 @@ export class Eligibility {
   }
 
   /**
-   * The longest reported log limits the vote for another wait, because its voter can only be elected from now on. That voter
-   * stands after its election timeout, which grows with the elections that have failed. A new epoch does not extend the wait:
-   * a voter that cannot read its longer log would be elected again and again.
+   * Begins the second phase of the start wait, in which the longest reported log limits the vote. The phase must last
+   * until the voter with that log has started an election, so it grows with the election timeout. A new epoch does not
+   * extend it: if that voter cannot read its log, it would be elected again and again.
    */
   #limitVote(wait: StartWait, nowMs: number): void {
     wait.unheard.clear();

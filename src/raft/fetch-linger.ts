@@ -1,15 +1,17 @@
 /**
- * When the leader keeps the fetch of a voter parked although it has news for it. Each response costs the voter a flush, and
- * the leader cannot send it further records until its next fetch has arrived.
+ * Decides when the leader delays its response to a voter although it has records or a new high watermark. A response
+ * has two costs: the voter flushes its disk, and the leader cannot send it anything else until its next fetch arrives.
  */
 
 import { type Core, exposedHighWatermark } from "./core.ts";
 import type { PendingFetch } from "./progress/parked-fetches.ts";
 import type { Leader } from "./quorum-state.ts";
 
-/** With shorter round trips the voters do not take turns: a change waits less for a fetch than for its batch. */
+/**
+ * Below this round trip `awaitTurn` does nothing, because a change then waits longer for its batch than for a fetch.
+ */
 const MIN_TURN_ROUND_TRIP_MS = 10;
-/** The estimate is the shortest recent round trip, and most take a little longer. */
+/** The estimated round trip is the shortest recent one, so most take a little longer. */
 const ROUND_TRIP_MARGIN = 1.25;
 
 /** Whether to collect more records for this voter before the response, because no commit waits for it. */
@@ -39,8 +41,11 @@ function canCommitWithout(
 }
 
 /**
- * Postpones a due response that has only a new high watermark, until the fetches of enough other voters should be back to
- * commit without this one. If all voters got it at once, the next change would take up to two round trips.
+ * Postpones a response that has only a new high watermark, so that the voters get it one after another.
+ *
+ * Suppose that the round trip is 100 ms, and the leader answers both followers at once. It then has no parked fetch for
+ * 100 ms. A change that arrives just afterwards waits for the next fetch, and needs a second round trip to commit. So
+ * this fetch stays parked until enough other voters should have fetched again to commit without it.
  */
 export function awaitTurn(core: Core, role: Leader, fetch: PendingFetch): void {
   const { roundTripMs } = core.timeouts;

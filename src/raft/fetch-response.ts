@@ -16,14 +16,17 @@ export const MIN_PART_BYTES = 16_384;
 
 export const NO_RECORDS = new Uint8Array(0);
 
-/** Lowers the size of a response to an observer while the responses to others are still unsent. Voters have memory of their own. */
+/**
+ * The size limit of a response. For an observer it is lowered while unsent responses fill the memory of the host.
+ * Voters have a share of the memory for themselves.
+ */
 export function partBytes(core: Core, maxBytes: number, isVoter: boolean): number {
   return isVoter
     ? maxBytes
     : Math.min(maxBytes, Math.max(core.observerPartBytes(), MIN_PART_BYTES));
 }
 
-/** NONE if this replica leads in the epoch of a request. */
+/** The error code for a request in `fetchEpoch`; NONE if this replica is the leader of that epoch. */
 export function leaderError(core: Core, fetchEpoch: number): number {
   const { role, epoch } = core.quorumState;
   if (fetchEpoch < epoch) return ErrorCode.FENCED_LEADER_EPOCH;

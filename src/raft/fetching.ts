@@ -1,4 +1,8 @@
-/** The follower's side of replication: sends one fetch at a time, and appends or truncates according to the response. */
+/**
+ * The follower's side of replication. A follower has one fetch in flight at a time, from the end of its log. The
+ * response has records to append, an offset to truncate to, or a snapshot to download. The next fetch acknowledges the
+ * result.
+ */
 
 import { DamageError } from "../base/damage-error.ts";
 import { ErrorCode } from "../base/error-code.ts";
@@ -57,7 +61,10 @@ export function driveFetching(core: Core, role: Follower | Unattached): void {
   }
 }
 
-/** Drops the log from a batch on that cannot be applied. False if there is none, or if a leader may count on it. */
+/**
+ * Truncates the log at a batch that cannot be applied to the state. Returns false if there is none, or if this replica
+ * has already acknowledged it: the leader may then have committed the batch with that acknowledgement.
+ */
 function rejectBatch(core: Core): boolean {
   const { log, quorumState } = core;
   if (log.applyFailure == null) return false;
@@ -141,7 +148,7 @@ function abandonLeader(core: Core, cause: RoleCause, atOnce = false): void {
   if (core.isVoter && lacksLeaderEndpoint(core)) askBootstrapServer(core);
 }
 
-/** Handles the answer of the leader to the question whether it is alive. */
+/** Handles the response to a check of the leader (see `leader-check.ts`). */
 export function onCheckedLeader(core: Core, role: Follower, response: ConfirmLeaderResponse): void {
   const { leaderEpoch, leaderId } = response;
   if (onLeaderCheckResponse(core, role, response) || learnEpoch(core, leaderEpoch, leaderId))
@@ -202,7 +209,7 @@ export function onFetchResponse(
   onFetched(core, role);
   const leaderHighWatermark = Number(partition.highWatermark);
   if (leaderHighWatermark >= 0) core.timeouts.onWorkingLeader(core.quorumState.epoch, core.nowMs);
-  // The response may have been delayed. It is only certain that the leader sent it after it got the request.
+  // The response may have been delayed, so it proves only that this replica was caught up when it sent the request.
   if (leaderHighWatermark >= 0 && core.highWatermark >= leaderHighWatermark) {
     core.lastCaughtUpMs = role.fetching.sentMs;
     core.eligibility.onCaughtUp();
@@ -235,7 +242,8 @@ function isFromLeader(
   if (role.kind === "unattached" || leaderEpoch !== core.quorumState.epoch) {
     retryLater(core, role);
   } else if (partition.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) {
-    // The epochs are equal, so the leader has resigned, unless it only tells a new observer its endpoints.
+    // In the same epoch this error means that the leader has resigned. The exception is the first response to a new
+    // observer (see `needsLeaderEndpoints`).
     if (!core.isVoter && leaderId === core.quorumState.leaderId) retryLater(core, role);
     else abandonLeader(core, "leader-resigned");
   } else return true;
@@ -266,6 +274,12 @@ function applyFetched(core: Core, partition: FetchedPartition): boolean {
   return true;
 }
 
+/**
+ * Removes the records that the leader does not have. Returns false if the response allows no truncation.
+ *
+ * For example, this replica led epoch 7 up to offset 125, but was cut off at 120, where the leader of epoch 8
+ * continued. Its fetch from 125 gets the response "epoch 7 ends at 120", so it truncates to 120 and fetches again.
+ */
 function truncateDiverging(core: Core, diverging: { epoch: number; endOffset: bigint }): boolean {
   const { log } = core;
   const own = log.endOffsetForEpoch(diverging.epoch);
@@ -275,7 +289,8 @@ function truncateDiverging(core: Core, diverging: { epoch: number; endOffset: bi
       ? Math.min(own.endOffset, Number(diverging.endOffset))
       : own.endOffset;
   if (endOffset < 0 || endOffset >= log.endOffset) return false;
-  // Raft never truncates committed records (KAFKA-12460), so the voters that elected this leader have lost them.
+  // A correct leader has all committed records (KAFKA-12460). If this one lacks some, the voters that elected it have
+  // lost data, and this log may be the last copy.
   if (endOffset < core.committedEndOffset) {
     const lost = `the committed offsets ${endOffset} to ${core.committedEndOffset - 1}`;
     throw new DamageError("committed-records", `leader ${core.quorumState.leaderId} lacks ${lost}`);

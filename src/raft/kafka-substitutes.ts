@@ -11,7 +11,7 @@ import type { Endpoint } from "./membership/voter-set.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";
 import type { EpochEnd } from "./storage/raft-log.ts";
 
-/** The election of a replica, and its log if it leads. */
+/** What a replica reveals about itself: its epoch, its leader, and its log if it is the leader. */
 export interface Position {
   readonly epoch: number;
   /** -1 if it knows no leader. A leader that has resigned names itself. */
@@ -31,7 +31,7 @@ export function positionRequest(clusterId: string, epoch: number): RequestInit<"
   return { clusterId, topics };
 }
 
-/** Null for a response that has none, such as that of another cluster. */
+/** The position in a response to `positionRequest`. Null if there is none, for example from another cluster. */
 export function positionIn({ errorCode, responses }: ResponseOf<"fetch">): Position | null {
   const partition = responses[0]?.partitions[0];
   if (errorCode !== ErrorCode.NONE || partition === undefined) return null;
@@ -45,8 +45,9 @@ export function positionIn({ errorCode, responses }: ResponseOf<"fetch">): Posit
 }
 
 /**
- * What a voter without pre-votes would respond to one in `epoch`: it refuses while it leads or follows in that epoch. Its log is
- * not compared until the vote.
+ * Converts the position of a Kafka 3.9 voter, which has no pre-votes, into the response that it would have given. The
+ * pre-vote is refused if the voter has a leader in `epoch`, or a later epoch. The logs are compared only in the real
+ * vote.
  */
 export function asPreVote(voterId: number, epoch: number, position: Position): ResponseOf<"vote"> {
   const hasResigned =

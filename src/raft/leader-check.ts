@@ -12,9 +12,12 @@ import type { ConfirmLeaderResponse } from "../protocol/confirm-leader.ts";
 import type { Core } from "./core.ts";
 import type { Follower, LeaderCheck } from "./quorum-state.ts";
 
-/** The time without an answer is measured in steps of this length. */
+/** The wait for a response is counted in steps of this length, so that pauses of this replica can be left out. */
 const STEP_MS = 25;
-/** A timer that is late by more shows that this replica itself was not running, and could not receive an answer. */
+/**
+ * If a step ends later than this, the replica itself was paused, and the response may be waiting unread. Such a step
+ * does not count against the leader.
+ */
 const LATE_TIMER_MS = 10;
 
 export function newLeaderCheck(core: Core): LeaderCheck {

@@ -1,6 +1,7 @@
 /**
- * A voter that was away while the others were replaced knows none of the current voters (KAFKA-17030). When its pre-votes
- * have no result, it asks a bootstrap server for the leader.
+ * Finds the leader through a bootstrap server (KAFKA-17030). Suppose that voter 1 is down while voters 2 and 3 are
+ * replaced by 4 and 5. When it returns, it sends its pre-votes to 2 and 3, which no longer exist. After a timeout it
+ * therefore asks a bootstrap server for the leader.
  */
 
 import { METADATA_TOPIC_ID } from "../base/uuid.ts";
@@ -25,7 +26,10 @@ export function askBootstrapServer(core: Core): void {
   core.outbox.send(to, "fetch", request, core.timing.requestTimeoutMs);
 }
 
-/** Prospective only: follows the leader that the response names, if the voters of this replica do not lead to it. */
+/**
+ * Prospective only: follows the leader that the response names, if its epoch, its id or its address is new to this
+ * replica.
+ */
 export function onBootstrapResponse(core: Core, response: FetchResponse): void {
   const partition = response.responses[0]?.partitions[0];
   if (partition === undefined) return;

@@ -13,7 +13,11 @@ import type { Announcement, Leader } from "./quorum-state.ts";
 import { completeReadBarriers, confirmationDeadlineMs } from "./read-barrier.ts";
 import { announceIntervalMs } from "./timeouts/timing.ts";
 
-/** Becomes the leader and appends the control batch of the epoch: LeaderChange, and the voters of a dynamic quorum unless the log has them. */
+/**
+ * Becomes the leader, and appends the first batch of the epoch: a LeaderChange record, and the voters of a dynamic
+ * quorum if the log lacks them. Committing this batch also commits the records of earlier leaders (see
+ * `advanceHighWatermark`).
+ */
 export function becomeLeader(core: Core, grantedBy: Iterable<number>): void {
   const { nowMs, quorumState } = core;
   core.outbox.abandonCalls();
@@ -55,8 +59,9 @@ function epochStartRecords(core: Core, granting: readonly number[]): NewControlR
 }
 
 /**
- * The voters with the advertised listeners of this leader (KIP-853); null if they have these already. The address at which the other
- * voters call it stays as long as it works, because a wrong one would stop the quorum. A later leader tests the new address.
+ * The voter set with this leader's advertised listeners (KIP-853); null if nothing changes. The address at which the
+ * other voters call this leader is kept as long as it works, because a mistyped one would stop the quorum. A later
+ * leader tests the new address before it writes it.
  */
 function votersWithOwnListeners(core: Core): Voter[] | null {
   const { advertised, listenerName, voters } = core;
@@ -128,7 +133,17 @@ export function appendAsLeader(
   return batch;
 }
 
-/** Commits the records that a majority has, once they include the first record of this epoch (KAFKA-12619). */
+/**
+ * Commits the records that a majority has, but only once they include the first record of this epoch (section 5.4.2 of
+ * the Raft paper, KAFKA-12619). A record of an earlier epoch is not safe just because a majority has it:
+ * 1. Voter 1 leads epoch 2, appends A at offset 10, and crashes before another voter has it.
+ * 2. Voter 3 wins epoch 3, appends B at offset 10, and crashes too.
+ * 3. Voter 1 wins epoch 4, and voter 2 fetches A. Now a majority has A.
+ * 4. Voter 1 crashes. Voter 3 can win with the vote of voter 2, because its log ends in a later epoch. B then replaces
+ *    A.
+ *
+ * Once voter 2 also has a record of epoch 4, it refuses that vote, and A is safe.
+ */
 export function advanceHighWatermark(core: Core): void {
   const { role } = core.quorumState;
   if (role.kind !== "leader") return;
@@ -181,7 +196,10 @@ export function resign(
   }
 }
 
-/** When the leader resigns unless more voters fetch; Infinity for a sole voter. */
+/**
+ * When the leader resigns unless a majority fetches again; Infinity for a sole voter. Without this deadline, a leader
+ * that is cut off from the voters would keep its brokers and clients waiting while the others elect a new one.
+ */
 export function checkQuorumDeadlineMs(core: Core, role: Leader): number {
   if (core.isVoter && core.voters.voters.length === 1) return Number.POSITIVE_INFINITY;
   const contacts = core.voters.voters.map((voter) =>
@@ -192,7 +210,7 @@ export function checkQuorumDeadlineMs(core: Core, role: Leader): number {
   return reachedByMajority(contacts) + core.timeouts.checkQuorumMs;
 }
 
-/** Leader: since when uncommitted records have come no closer to their commit. Null without such records. */
+/** Leader: the time of the last progress towards a commit. Null if all records are committed. */
 export function uncommittedSinceMs({
   quorumState: { role },
   highWatermark,
@@ -210,7 +228,7 @@ export function driveLeader(core: Core, role: Leader): void {
     resign(core, "no-majority");
     return;
   }
-  // Longer than the check of the quorum, so that silent voters are reported as that.
+  // This is later than `resignDeadlineMs`, so that silent voters are reported as "no-majority".
   const stalledMs = (uncommittedSinceMs(core) ?? core.nowMs) + 2 * core.timeouts.checkQuorumMs;
   if (core.nowMs >= stalledMs) {
     resign(core, "commit-stalled");

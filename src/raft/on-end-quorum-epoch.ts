@@ -52,7 +52,11 @@ function onResignation(core: Core, partition: EndPartition): number {
   return ErrorCode.NONE;
 }
 
-/** Pause before an election: none for the first candidate, doubling for the next ones, the longest for voters not listed. */
+/**
+ * How long this voter waits before it starts an election. The preferred candidates start one after another, so that
+ * they do not split the vote: the first at once, the next ones after doubling pauses, and voters that are not listed
+ * last.
+ */
 function electionDelayMs(core: Core, partition: EndPartition): number {
   const longestMs = core.timing.electionBackoffMaxMs;
   const ids =

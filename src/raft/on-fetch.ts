@@ -1,4 +1,8 @@
-/** Fetch for the metadata log (KIP-595): the leader responds with records, other replicas with the leader they know. */
+/**
+ * The leader's side of replication (KIP-595). A fetch first acknowledges the records below its offset, which may commit
+ * them. It then gets the following records, or is parked until there are some. A replica that does not lead responds
+ * with the leader that it knows.
+ */
 
 import { ErrorCode } from "../base/error-code.ts";
 import { Refusal } from "../base/refusal.ts";
@@ -31,7 +35,9 @@ const FIRST_VERSION_WITH_REPLICA_STATE = 15;
 const FIRST_VERSION_WITH_HIGH_WATERMARK = 18;
 /** The default of the field, the largest int64: the replica does not send its high watermark. */
 const HIGH_WATERMARK_UNSUPPORTED = 2n ** 63n - 1n;
-/** How long after the end of its own wait an observer waits for its turn to read the log. Brokers give up after 2 s. */
+/**
+ * How long an observer's fetch may wait beyond its own limit for its turn to read the log. Brokers give up after 2 s.
+ */
 const MAX_SHARE_WAIT_MS = 1000;
 
 /** Responds to a fetch at once or parks it. */
@@ -77,15 +83,18 @@ function respondOrPark(core: Core, fetch: PendingFetch): void {
 }
 
 /**
- * A leader sends new batches to voters before it writes them itself, so that all of them write at the same time (Ongaro's
- * thesis, 10.2.1). If the leader crashes before its write, the batches are uncommitted records of an epoch that it cannot
- * lead again. Four conditions make that true:
+ * Decides whether a response may leave before the leader has written the batches in it. That lets the leader and the
+ * followers write at the same time (Ongaro's thesis, 10.2.1). If the leader then crashes, a follower has batches that
+ * the leader has lost. They are harmless uncommitted records, under four conditions:
  * - The receiver is a voter. Voters treat fetched records as uncommitted until the high watermark passes them.
- * - The start of the leader's epoch is stored, so after a restart the replica knows that it has led this epoch.
- * - The log is stored up to the high watermark, so the response reports nothing as committed that the leader could lose.
- * - The voters are stored, so after a restart the replica knows every voter that has such batches.
+ * - The first batch of the leader's epoch is stored. After a restart the replica then knows that it has led this epoch,
+ *   and writes no other batches with the same offsets and epoch.
+ * - The log is stored up to the high watermark, so the response reports nothing as committed that the leader could
+ *   lose.
+ * - The voter set is stored, so after a restart the replica knows every voter that can have such batches.
  *
- * The leader counts its own copy for the high watermark at once. That is safe because every other reply waits for the write.
+ * The leader counts its own copy for the high watermark at once. That is safe because every other reply waits for the
+ * write.
  */
 function sendOrder(core: Core, { replica }: PendingFetch): SendOrder {
   const { role } = core.quorumState;
@@ -165,7 +174,7 @@ function recordFetch(core: Core, fetch: PendingFetch): void {
     progress.lastFetchMs = core.nowMs;
     return;
   }
-  // A voter that catches up counts as progress, however long it takes.
+  // A voter that is catching up counts as progress, so the leader does not resign with "commit-stalled" meanwhile.
   const isNeeded = progress.endOffset <= Math.max(core.highWatermark, role.epochStartOffset);
   const hasAdvanced = isNeeded && fetch.fetchOffset > progress.endOffset;
   updateProgress(progress, fetch.fetchOffset, core.log.endOffset, core.nowMs);
@@ -188,7 +197,8 @@ function respondTo(core: Core, fetch: PendingFetch): ResponseInit<"fetch"> | nul
   const errorCode = leaderError(core, fetch.epoch);
   if (errorCode !== ErrorCode.NONE || role.kind !== "leader") {
     if (mustDelay(core, fetch)) return null;
-    // A replaced leader usually learns of the newer epoch during the delay. If it has not, its log may have been reset.
+    // The observer has a higher epoch than this leader. A replaced leader usually learns of that epoch during the
+    // delay. If it has not, the quorum may have been set back to an older log.
     if (role.kind === "leader" && fetch.isDelayed && fetch.epoch > core.quorumState.epoch)
       core.guard?.report(fetch, core.nowMs);
     return partitionError(core, fetch.version, errorCode);
@@ -249,8 +259,9 @@ function needsLeaderEndpoints(core: Core, progress: ReplicaProgress, fetch: Pend
 }
 
 /**
- * After NOT_LEADER_OR_FOLLOWER a voter starts an election at once, and could overtake the named successor. After another error
- * it retries, and waits for its turn in the order of EndQuorumEpoch.
+ * Whether the fetch comes from a voter that must not start an election yet, because this leader has resigned in favour
+ * of another one. NOT_LEADER_OR_FOLLOWER would make it start one at once, and it could overtake the successor. With
+ * another error it retries, and waits for its turn in the order of EndQuorumEpoch.
  */
 function awaitsSuccessor(
   { quorumState: { role }, voters }: Core,
@@ -260,7 +271,11 @@ function awaitsSuccessor(
   return replica.id !== role.successorId && voters.has(replica);
 }
 
-/** The end of the last epoch that the replica's log may share with this one; null if its log is a prefix of this one. */
+/**
+ * Checks whether the replica's log is a prefix of this one, and returns null if it is. Otherwise returns the last epoch
+ * that both logs may share, and where that epoch ends here. Only one leader writes in an epoch, so the offset and the
+ * epoch of the replica's last record identify its whole log.
+ */
 function divergence(core: Core, { fetchOffset, lastFetchedEpoch }: PendingFetch): EpochEnd | null {
   if (fetchOffset === 0) return null;
   const end = core.log.endOffsetForEpoch(lastFetchedEpoch);
@@ -279,7 +294,7 @@ function requiredSnapshot(
   return isAtStart || isInLog ? null : snapshots.latest;
 }
 
-/** Whether the regular response could destroy data of a broker. */
+/** Whether the regular response could make a broker delete its data (see `observer-guard.ts`). */
 function mustWithhold(core: Core, fetch: PendingFetch, progress: ReplicaProgress | null): boolean {
   const { guard } = core;
   if (guard === null || progress === null || core.voters.has(fetch.replica)) return false;
@@ -293,7 +308,10 @@ function hasReadShare(core: Core, isVoter: boolean): boolean {
   return (isVoter ? core.voterFetchedBytes : core.fetchedBytes) >= MAX_BYTES_PER_EVENT;
 }
 
-/** Leaves a fetch to the next event. Observers give up: otherwise each event would visit thousands of old fetches, for minutes. */
+/**
+ * Postpones a fetch to the next event, because this one has read its share of the log. An observer eventually gets an
+ * empty response, or each event would have to visit thousands of expired fetches.
+ */
 function awaitShare(
   core: Core,
   fetch: PendingFetch,
@@ -305,7 +323,7 @@ function awaitShare(
   return null;
 }
 
-/** Counts what the log has loaded, which can be more than it returns. */
+/** Reads records, and charges the event for the bytes that the log has loaded, which can be more than it returns. */
 function readCounted(core: Core, fetch: PendingFetch, endOffset: number, isVoter: boolean) {
   const { loadedBytes = 0 } = core.log;
   // `mustWithhold` relies on a broker with an empty log getting all of a short log at once.

@@ -1,4 +1,7 @@
-/** Vote (KIP-595, KIP-853, KIP-996): grants or refuses a vote or a pre-vote. */
+/**
+ * The voter's side of an election (KIP-595, KIP-853, KIP-996): grants or refuses a vote or a pre-vote. The rules are in
+ * `vote-rules.ts`.
+ */
 
 import { ErrorCode } from "../base/error-code.ts";
 import { ZERO_UUID } from "../base/uuid.ts";
@@ -62,7 +65,10 @@ function positionOf({ lastOffsetEpoch, lastOffset }: VotePartition): EpochEnd {
   return { epoch: lastOffsetEpoch, endOffset: Number(lastOffset) };
 }
 
-/** The request is the only message in which an Apache controller that does not lead reveals the end of its log. */
+/**
+ * `tryGrantVote` for an Apache candidate. Its request also counts as its report for the start wait, because an Apache
+ * controller that does not lead reveals the end of its log in no other message.
+ */
 function tryGrantToApache(core: Core, partition: VotePartition): boolean {
   const { replicaId: id, replicaEpoch: epoch, replicaDirectoryId: directoryId } = partition;
   const { eligibility, quorumState } = core;
@@ -71,7 +77,8 @@ function tryGrantToApache(core: Core, partition: VotePartition): boolean {
     eligibility.onVoterPosition(position, core.nowMs);
   }
   if (tryGrantVote(core, partition)) return true;
-  // A candidate without pre-votes begins the next epoch before the election timeout of this voter ends, again and again.
+  // Kafka 3.9 has no pre-votes. Its candidate with a short log starts a new epoch about once a second, and each one
+  // resets the election timeout of this voter, which has the better log. So this voter starts an election now.
   const isUndecided = quorumState.role.kind === "unattached" && quorumState.votedId === -1;
   if (!partition.preVote && isUndecided && core.isVoter && mayStand(core))
     startElection(core, { atOnce: true, cause: "higher-epoch" });
@@ -86,7 +93,8 @@ function tryGrantVote(core: Core, partition: VotePartition): boolean {
   const isAllowed = raftAllowsVote(core, candidacy) && withholdReason(core, candidacy) === null;
   if (partition.preVote) {
     if (!isAllowed) return false;
-    // A pre-vote must not unseat a leader that responds (KIP-996).
+    // This follower still hears from the leader, so the sender may only have a bad link (KIP-996). Refuse, but check
+    // the leader, so that a later pre-vote succeeds if it has really failed.
     if (role.kind === "follower" && role.hasReachedLeader && !core.eligibility.rejectsLeader) {
       checkLeaderSoon(core, role);
       return false;

@@ -70,7 +70,10 @@ export interface Leader {
   readonly sinceMs: number;
   readonly progress: LeaderProgress;
   readonly announcements: Map<number, Announcement>;
-  /** When the high watermark or a voter below it last advanced, or the first uncommitted record was appended. */
+  /**
+   * The last progress towards a commit: the high watermark or a voter below it has advanced, or a record was appended
+   * to a fully committed log.
+   */
   progressMs: number;
   /** When the remaining voters are asked to confirm the read barrier as well. */
   barrierRetryMs: number;
@@ -111,7 +114,7 @@ export interface Follower {
   readonly fetching: Fetching;
 }
 
-/** Has led this epoch and must not lead it again (KAFKA-10527). */
+/** Has led this epoch and must not lead it again (KAFKA-10527). `enterInitialRole` explains why. */
 interface Resigned {
   readonly kind: "resigned";
   /** The voter that a requested transfer names. */
@@ -163,7 +166,7 @@ export class QuorumState {
     return this.#changes;
   }
 
-  /** The end of a log that this voter has lost; null once it has fetched as much again. */
+  /** See `ElectionState.floor`. */
   get floor(): EpochEnd | null {
     return this.#election.floor;
   }
@@ -280,7 +283,7 @@ export class QuorumState {
     return { ...this.#election, leaderId: -1, leaderEpoch, votedId, votedDirectoryId };
   }
 
-  /** The floor is independent of epochs and votes. */
+  /** Stores the election. The floor is kept, because it outlasts epochs and votes. */
   #save(change: ElectionState): void {
     const election = { ...change, floor: this.#election.floor };
     this.#store.save(election);

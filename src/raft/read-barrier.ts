@@ -1,11 +1,14 @@
 /**
- * Read barriers make reads linearizable. A read waits for a barrier. A barrier is complete once a majority has confirmed
- * that it follows this leader in this epoch, in response to a ConfirmLeader request that was sent after the barrier was
- * created. Earlier confirmations do not count: there is no lease.
+ * Read barriers make reads linearizable (ReadIndex in Raft). Suppose that leader 1 is cut off, and the others elect
+ * leader 2 and create a topic. Leader 1 has not noticed yet, and would tell a client that the topic does not exist.
  *
- * The leader sends the request to as many voters as form a majority with it, first to those that have confirmed most
- * recently. Reads that arrive meanwhile share the next barrier. If a voter fails or does not respond within the linger time,
- * all remaining voters are asked.
+ * A read therefore waits for a barrier. The barrier is complete once a majority has confirmed that it follows this
+ * leader in this epoch, in response to ConfirmLeader requests that were sent after the read arrived. An earlier
+ * confirmation does not count, because that voter may have elected another leader since.
+ *
+ * The leader asks only as many voters as form a majority with it, first those that have confirmed most recently. If one
+ * fails or does not respond within `readBarrierLingerMs`, it asks all others. Reads that arrive meanwhile share the
+ * next barrier.
  */
 
 import { assert } from "../base/assert.ts";
@@ -65,7 +68,8 @@ export function onConfirmLeader(core: Core, request: ConfirmLeaderRequest): Conf
   }
   const isFromLeader = request.leaderEpoch === epoch && request.leaderId === leaderId;
   if (role.kind === "follower" && isFromLeader) onLeaderContact(core, role);
-  // If a newer instance has replaced this one, it may follow another leader.
+  // A newer instance of this Durable Object may follow another leader by now. If there is one, this read of the storage
+  // stops the old instance.
   core.quorumState.confirmOwnership();
   return { leaderEpoch: epoch, leaderId };
 }
@@ -100,8 +104,8 @@ export function onConfirmLeaderFailure(
 }
 
 /**
- * Completes the barriers that a majority has confirmed. Before this epoch has committed, the leader does not know the high
- * watermark.
+ * Completes the barriers that a majority has confirmed. A new leader completes none until it has committed a record of
+ * its epoch: before that, its high watermark can be below a change that the previous leader has acknowledged.
  */
 export function completeReadBarriers(core: Core, role: Leader): void {
   if (!core.readBarriers.isPending) return;

@@ -1,7 +1,27 @@
 /**
- * A replica of the metadata quorum (KRaft) and the entry point of src/raft. Each call handles one event to completion;
- * `takeEffects` returns the resulting messages. This file only dispatches: the logic is in the file of each role and
- * request.
+ * One replica of the metadata log, and the entry point of src/raft, which implements KRaft (KIP-595).
+ *
+ * KRaft is Raft with other names and with replication by pull. A term is an epoch, an index is an offset, and the
+ * commit index is the high watermark. The leader does not push records: followers fetch them, and a fetch from offset N
+ * acknowledges all records below N. Voters elect the leader and count for a commit. Observers, such as brokers, only
+ * fetch.
+ *
+ * A replica does no IO and reads no clock. Its caller:
+ * 1. passes in each event with the current time: `onRequest`, `onResponse`, `onFailure`, `append`, and `onDeadline`
+ *    once `nextDeadlineMs` is reached;
+ * 2. calls `takeEffects` to get the messages to send;
+ * 3. flushes the log, and sends the messages when all writes are on disk. `SendOrder` describes the one exception.
+ *
+ * This file only delegates. A good order in which to read the others:
+ *
+ *     quorum-state.ts                 the roles, and which one can follow which
+ *     election.ts, on-vote.ts         an election, for the candidate and for the voter
+ *     leading.ts, on-fetch.ts         replication and commits, for the leader
+ *     fetching.ts                     replication, for a follower
+ *     read-barrier.ts                 linearizable reads
+ *     vote-rules.ts, eligibility.ts   what Quorate adds for disks that lose writes
+ *
+ * docs/internals/leadership.md has an overview with a diagram.
  */
 
 import { assert } from "../base/assert.ts";
@@ -109,17 +129,17 @@ export class Replica {
     return this.#core;
   }
 
-  /** The end of the log, or of the log that this voter has lost and not fetched again. */
+  /** The end of the log, or the floor (see `ElectionState.floor`) if that is later. */
   get logEnd(): EpochEnd {
     return this.#core.eligibility.logEnd;
   }
 
-  /** True from the loss of the log until this voter has fetched as much again. */
+  /** True from the loss of the log until the new log has reached the floor. */
   get isRefetching(): boolean {
     return this.#core.quorumState.floor !== null;
   }
 
-  /** The voters for whose `onVoterPosition` this replica waits after its start. */
+  /** The voters whose report (`onVoterPosition`) this replica still waits for after its start. */
   get unheardVoters(): readonly number[] {
     return this.#core.eligibility.unheardVoters;
   }
@@ -130,12 +150,12 @@ export class Replica {
     return withholdReason(this.#core, ownCandidacy(this.#core));
   }
 
-  /** True during `soleStartWaitMs`. */
+  /** True while a sole voter listens for other voters after its start (`soleStartWaitMs`). */
   get waitsAsSoleVoter(): boolean {
     return this.#core.eligibility.waitsAsSoleVoter;
   }
 
-  /** True if that wait has shown that the log is an older copy. The replica must then be discarded. */
+  /** True if that wait has shown that the storage is an outdated copy. The caller must then discard this replica. */
   get isOvertaken(): boolean {
     return this.#core.eligibility.isOvertaken;
   }
@@ -150,7 +170,7 @@ export class Replica {
     return this.#core.stalledOffset;
   }
 
-  /** Leader: since when its uncommitted records have come no closer to their commit. Null without such records. */
+  /** Leader: the time of the last progress towards a commit. Null if all records are committed. */
   get uncommittedSinceMs(): number | null {
     return uncommittedSinceMs(this.#core);
   }
@@ -160,7 +180,7 @@ export class Replica {
     return this.#core.readBarriers.completed;
   }
 
-  /** How long a follower waits for a response to a fetch, and two thirds of the time a leader waits for a majority. */
+  /** How long a follower waits for a response to a fetch. A leader waits 1.5 times as long for a majority. */
   get fetchTimeoutMs(): number {
     return this.#core.timeouts.fetchTimeoutMs;
   }
@@ -324,7 +344,7 @@ export class Replica {
     if (onVoterPosition(this.#core, voter)) this.#drive();
   }
 
-  /** Ends `soleStartWaitMs` and stands at the next deadline, because no other voter exists. */
+  /** Ends `soleStartWaitMs` early, because the caller knows that no other voter exists. */
   endSoleWait(nowMs: number): void {
     const { eligibility, quorumState } = this.#core;
     if (!eligibility.waitsAsSoleVoter) return;
@@ -402,6 +422,10 @@ export class Replica {
     this.#core.parked.remove(token);
   }
 
+  /**
+   * Removes and returns the messages to send. Parked fetches are answered here, so that one response carries all
+   * batches that were appended since the last call.
+   */
   takeEffects(): RaftEffect[] {
     requestConfirmations(this.#core);
     serveParked(this.#core);

@@ -4,7 +4,7 @@
 export type RoleCause =
   /** The replica has started and continues from its stored state. */
   | "started"
-  /** The leader has not answered the question whether it is alive (see `leader-check.ts`). */
+  /** The leader has not responded to a check (see `leader-check.ts`). */
   | "leader-silent"
   /** The leader has not answered a fetch within the fetch timeout. */
   | "fetch-timeout"
@@ -61,7 +61,7 @@ export interface LeaderChange {
   readonly sinceContactMs: number | null;
 }
 
-/** Role changes are taken after every event, which causes a few at most. */
+/** A safety limit. The caller takes the role changes after every event, and one event causes only a few. */
 const MAX_UNTAKEN = 100;
 
 export class RoleHistory {

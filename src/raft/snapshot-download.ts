@@ -1,4 +1,7 @@
-/** The follower's side of FetchSnapshot (KIP-630): fetches the leader's snapshot in parts, then replaces the log with it. */
+/**
+ * The follower's side of FetchSnapshot (KIP-630). If the leader has already deleted the records that a follower needs,
+ * the follower downloads the leader's snapshot in parts, and replaces its log with it.
+ */
 
 import { DamageError } from "../base/damage-error.ts";
 import { ErrorCode } from "../base/error-code.ts";
@@ -14,7 +17,8 @@ type Part = ResponseOf<"fetchSnapshot">["topics"][number]["partitions"][number];
 export function beginDownload(core: Core, { endOffset, epoch }: Part["snapshotId"]): boolean {
   const id = { endOffset: Number(endOffset), epoch };
   if (id.endOffset <= 0 || epoch > core.quorumState.epoch) return false;
-  // A leader that has the committed records of this log continues it, or names a later snapshot.
+  // A correct leader continues this replica's committed log, or names a snapshot beyond it. Installing an earlier one
+  // would discard committed records.
   if (id.endOffset <= core.committedEndOffset) {
     const lost = `committed offsets below ${core.committedEndOffset}`;
     throw new DamageError("committed-records", `leader ${core.quorumState.leaderId} lacks ${lost}`);

@@ -28,7 +28,10 @@ export function grantVote(core: Core, candidate: ReplicaKey): void {
   });
 }
 
-/** With the cause "leader-alive" the leader itself has just shown that it leads. */
+/**
+ * Follows `leaderId` in `epoch`. The cause "leader-alive" means that the leader itself has just sent a message, so the
+ * follower refuses pre-votes from the start.
+ */
 export function becomeFollower(
   core: Core,
   epoch: number,
@@ -67,9 +70,11 @@ export function startElection(
 }
 
 /**
- * Adopts a higher epoch, or the leader of the current one, from a message of a peer (`leaderId` -1: unknown). Returns
- * whether the role has changed. Ignores a second leader of the same epoch, which Raft rules out. Beside Apache voters, an
- * epoch far ahead counts only if `senderId` is its leader or a Quorate voter.
+ * Adopts a higher epoch, or the leader of the current one, from a message of a peer (`leaderId` is -1 if unknown).
+ * Returns whether the role has changed. A second leader of the same epoch is ignored, because Raft rules it out.
+ *
+ * An Apache voter may repeat an epoch that a broker has made up (see `Core.distrustsResponses`). In a mixed quorum, an
+ * epoch far ahead therefore counts only if `senderId` is its leader or a Quorate voter.
  */
 export function learnEpoch(
   core: Core,

@@ -1,12 +1,13 @@
 /**
- * The rules for a vote: that of Raft, and then Quorate's reasons to withhold a vote that Raft allows. Raft assumes that storage
- * never loses a write and that every record can be applied. A withheld vote can delay an election, but cannot make one unsafe.
+ * The rules for granting a vote. `raftAllowsVote` is Raft's own rule, which assumes that storage never loses a write
+ * and that every record can be applied. `withholdReason` adds the cases in which Quorate cannot assume that.
+ * Withholding a vote can delay an election, but never makes one unsafe.
  */
 
 import type { Core } from "./core.ts";
 import { compareEnds, type EpochEnd, endOf } from "./storage/raft-log.ts";
 
-/** The bid of a replica for a vote. */
+/** A replica's request for a vote. A voter's own candidacy passes through the same rules. */
 export interface Candidacy {
   readonly logEnd: EpochEnd;
   /** A pre-vote (KIP-996) is not stored, and does not use up the vote of the epoch. */
@@ -28,8 +29,10 @@ export type WithholdReason =
   | "clock-skewed";
 
 /**
- * Whether Raft allows a new vote for another replica (sections 5.2 and 5.4.1 of the paper): a voter has one vote in each
- * epoch, for a candidate whose log ends no earlier than its own.
+ * Whether Raft allows a new vote for another replica (sections 5.2 and 5.4.1 of the paper):
+ * - A voter has one vote per epoch. Any two majorities share a voter, so an epoch cannot have two leaders.
+ * - The candidate's log must end no earlier than the voter's. A committed record is on a majority, so a candidate that
+ *   lacks it is refused by at least one voter of every majority.
  */
 export function raftAllowsVote({ quorumState, log }: Core, candidacy: Candidacy): boolean {
   if (compareEnds(candidacy.logEnd, endOf(log)) < 0) return false;
@@ -52,7 +55,8 @@ export function withholdReason(core: Core, candidacy: Candidacy): WithholdReason
     return "record-rejected";
   if (isOwn && core.log.applyFailure != null) return "apply-failed";
   if (isOwn && isPreVote && core.isReplaced(core.nowMs)) return "quorum-replaced";
-  // A candidate has ended the previous epoch already. It leads and hands over, which takes less time than another election.
+  // This applies only to the pre-vote. A candidate has already ended the previous epoch, and winning and then handing
+  // over is faster than another election.
   if (isOwn && isPreVote && !core.clock.mayStand(core.nowMs)) return "clock-skewed";
   return null;
 }

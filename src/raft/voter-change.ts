@@ -1,6 +1,10 @@
 /**
- * The leader changes the voters (KIP-853): one voter at a time, so that any majority of the previous set overlaps any majority
- * of the next one. A change is pending exactly as long as its record is uncommitted, whatever its client was told.
+ * The leader changes the voters (KIP-853), one at a time. Suppose that it went from {1, 2, 3} to {1, 2, 3, 4, 5} in one
+ * step. Voters 1 and 2 are a majority of the old set, and 3, 4 and 5 of the new one, so each group could elect a
+ * leader. If two sets differ by one voter, their majorities always overlap.
+ *
+ * A change is pending until its record is committed, even if its client has got a timeout. No second change is accepted
+ * meanwhile.
  */
 
 import { assert } from "../base/assert.ts";
@@ -19,7 +23,11 @@ export interface VoterChange {
   readonly voter: Voter;
 }
 
-/** Whether this replica leads, and has committed both a record of its epoch and its voters. No earlier set can return then. */
+/**
+ * Whether this replica leads, and has committed both its voter set and a record of its own epoch. The second condition
+ * matters because another voter may hold an uncommitted change of an earlier leader. Until this epoch has a commit,
+ * that voter can still be elected, with a set that differs from this leader's next one by two voters.
+ */
 export function hasCommittedVoters(core: Core): boolean {
   const { role } = core.quorumState;
   return role.kind === "leader" && exposedHighWatermark(core, role) > core.voters.sourceOffset;
@@ -46,10 +54,11 @@ export function votersAfter(core: Core, change: VoterChange): readonly Voter[] |
 }
 
 /**
- * Leader only: appends the new voters, which count at once, or returns the refusal of `votersAfter`.
+ * Leader only: appends the new voters, which take effect at once, or returns the refusal of `votersAfter`.
  *
- * A leader that is to be removed returns NOT_CONTROLLER: it has to hand over, so that its successor removes it. If it wrote the
- * record itself and restarted, it would be no voter, and its longer log could keep the last voter from being elected.
+ * A leader does not remove itself. It returns NOT_CONTROLLER and has to hand over, so that its successor removes it.
+ * Suppose that leader 1 of {1, 2} appended its own removal and restarted before voter 2 had the record. Replica 1 would
+ * no longer be a candidate. Voter 2 would still need its vote, and be refused for its shorter log.
  */
 export function changeVoters(core: Core, change: VoterChange): Refusal | null {
   const next = votersAfter(core, change);
@@ -110,7 +119,10 @@ export function keepsUp(
   return (progress?.hadCommittedMs ?? -1) >= nowMs - timeouts.fetchTimeoutMs;
 }
 
-/** The new set has to commit its own record. Without a majority that keeps up, the change would stop the quorum. */
+/**
+ * Refuses a change if the new voter, or a majority of the new set, is not caught up. The new set takes effect at once
+ * and has to commit its own record, so such a change would stop all commits.
+ */
 function lagRefusal(
   core: Core,
   { kind, voter }: VoterChange,

@@ -4,7 +4,7 @@ import { type Endpoint, endpointOn, type Voter } from "./voter-set.ts";
 
 export type Address = Pick<Endpoint, "host" | "port">;
 
-/** Host names ignore the case. */
+/** Compares host names without regard to case. */
 export function isSameAddress(a: Address | undefined, b: Address | undefined): boolean {
   return a?.host.toLowerCase() === b?.host.toLowerCase() && a?.port === b?.port;
 }
@@ -50,7 +50,7 @@ export class PeerEndpoints {
     }
   }
 
-  /** Notes where the leader has responded. For this epoch, that replaces what it announces. */
+  /** Notes the address at which the leader has responded. In this epoch it takes precedence over the announced one. */
   onLeaderReached(id: number, endpoint: Endpoint, epoch: number): void {
     this.#reached = { id, endpoint, epoch };
   }
@@ -78,8 +78,8 @@ export class PeerEndpoints {
   }
 
   /**
-   * The endpoint of a voter, of the leader or of a bootstrap server; null if it is unknown. What was announced in `epoch` comes
-   * first: a replica that is behind may have the address of an earlier voter with the leader's id.
+   * The endpoint of a voter, of the leader or of a bootstrap server; null if it is unknown. An address that the leader
+   * of `epoch` has announced takes precedence over the voter set, which is outdated if this replica is behind.
    */
   find(id: number, voters: readonly Voter[], epoch = -1): Endpoint | null {
     const name = this.#listenerName;

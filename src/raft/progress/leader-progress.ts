@@ -27,7 +27,11 @@ export interface ReplicaProgress extends ReplicaKey {
   /** Time of the response to the last fetch of a voter; null while that fetch is parked. */
   respondedMs: number | null;
   lastCaughtUpMs: number;
-  /** Time of the last fetch at or after the high watermark of the previous response. Under load an observer never has more. */
+  /**
+   * Time of the last fetch that had reached the high watermark of the previous response. This shows that a replica
+   * keeps up even under load, when an observer never reaches the end of the log, because it gets only committed
+   * records.
+   */
   hadCommittedMs: number;
   /** End of the leader's log at the last fetch. */
   leaderEndOffset: number;
@@ -42,7 +46,7 @@ export interface ReplicaProgress extends ReplicaKey {
 
 /** Further observers are served, but their progress is not tracked. */
 const MAX_OBSERVERS = 5000;
-/** Each fetch searches the entries of its id. */
+/** Each fetch searches all entries of its id, so a client must not be able to create many. */
 const MAX_DIRECTORIES_PER_ID = 64;
 
 export class LeaderProgress {

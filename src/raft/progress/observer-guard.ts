@@ -1,6 +1,11 @@
 /**
- * Decides when the leader withholds metadata from a broker. Brokers delete the partitions that their metadata does not
- * mention, and exit when they are told to truncate committed records.
+ * Decides when the leader withholds metadata from a broker, to protect the broker's data. A broker deletes the
+ * partitions that its metadata does not mention, and exits when it is told to truncate committed records. There are two
+ * dangerous cases:
+ * - The broker is ahead (`isAhead`). For example, the quorum was restored from yesterday's backup, and the broker has a
+ *   topic from this morning. With the quorum's metadata it would delete that topic.
+ * - The broker has lost its metadata but not its partitions (`needsNewerSnapshot`). It takes the first response for the
+ *   present state, so an old snapshot would make it delete the partitions that were assigned later.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
@@ -39,12 +44,18 @@ interface Report {
   readonly divergedEpoch: number | null;
 }
 
-/** The ReplicaEpoch in the fetches of a controller. For the metadata log, Kafka sends -1 and ignores the field. */
+/**
+ * Marks a fetch as coming from a Quorate controller. For the metadata log, Kafka sends a ReplicaEpoch of -1 and ignores
+ * the field.
+ */
 export const CONTROLLER_REPLICA_EPOCH = 0n;
 /** A broker that has not fetched for this time is no longer reported. */
 const REPORT_MS = 10_000;
 const MAX_REPORTED = 1000;
-/** In records. A leader without a majority resigns within seconds, so a longer tail comes from a quorum that has run again. */
+/**
+ * The number of records that a broker may have beyond the end of an imported log, and still count as uncommitted. A
+ * leader without a majority resigns within seconds, so more records mean that the old quorum has run again.
+ */
 const MAX_UNCOMMITTED_TAIL = 100;
 
 export class ObserverGuard {
@@ -66,7 +77,7 @@ export class ObserverGuard {
     return Array.from(this.#ahead.values(), ({ broker }) => broker);
   }
 
-  /** Once for each time: an event can report thousands of fetches. */
+  /** Removes old reports. Runs once per value of `nowMs`, because one event can handle thousands of fetches. */
   #expire(nowMs: number): void {
     if (nowMs === this.#expiredAtMs) return;
     this.#expiredAtMs = nowMs;
@@ -76,8 +87,8 @@ export class ObserverGuard {
   }
 
   /**
-   * Whether a broker has committed records that the log lacks. Brokers get only committed records from this quorum, so that is
-   * assumed unless the fetch has a high watermark (KIP-1166) that proves otherwise.
+   * Whether a broker has committed records that this log lacks. Quorate sends brokers only committed records, so any
+   * extra record counts as committed, unless the broker's high watermark (KIP-1166) proves otherwise.
    */
   isAhead(fetch: PendingFetch, log: RaftLog, nowMs: number): boolean {
     const { fetchOffset, lastFetchedEpoch, highWatermark } = fetch;
@@ -94,7 +105,8 @@ export class ObserverGuard {
       highWatermark !== null && highWatermark >= 0
         ? highWatermark <= shared.endOffset
         : this.#isTailOfSource(fetch);
-    // Storage that was restored from a file copy uses its epochs again, so its log can grow past the broker with other records.
+    // A broker that was found to be ahead stays so. A quorum that was restored from a file copy uses its epochs again,
+    // so its log can grow past the broker with other records, and would then look like a continuation.
     const known = this.#ahead.get(fetch.replica.id);
     // The epoch must match too: any broker can fetch in the name of another one.
     const isKnown =
@@ -113,7 +125,10 @@ export class ObserverGuard {
     return end !== null && fetchOffset <= end.endOffset + MAX_UNCOMMITTED_TAIL;
   }
 
-  /** The end of the epochs that a restore has cut or skipped, which the log forgets when it is cleaned; null for others. */
+  /**
+   * For an epoch that a restore has cut short or skipped, the end of the restored log; null for other epochs. The log
+   * itself forgets these epochs when it is cleaned.
+   */
   #sourceEnd(epoch: number): EpochEnd | null {
     const { restore } = this.#options;
     if (restore === undefined) return null;
@@ -133,10 +148,7 @@ export class ObserverGuard {
     this.#ahead.set(replica.id, { broker, lastFetchMs: nowMs, divergedEpoch });
   }
 
-  /**
-   * Whether a broker without metadata has to wait for a newer snapshot. It treats the first response as the present state. If
-   * it has only lost its metadata directory, it would discard the replicas that were assigned later.
-   */
+  /** Whether a broker without metadata has to wait for a snapshot that contains all replica assignments so far. */
   needsNewerSnapshot(progress: ReplicaProgress, latestEndOffset: number): boolean {
     progress.wantedSnapshotOffset ??= Math.max(this.#options.assignmentEndOffset(), 1);
     this.#ahead.delete(progress.id);

@@ -26,7 +26,7 @@ export interface PendingFetch {
   isDelayed: boolean;
 }
 
-/** Everything except the time on which the response to a parked fetch depends. */
+/** The values, apart from the time, whose change can alter the response to a parked fetch. */
 export interface FetchConditions {
   /** `QuorumState.changes`. */
   readonly quorumChanges: number;

@@ -28,7 +28,7 @@ const PAGE_BYTES = 1_000_000;
 export class BatchTable {
   readonly #sql: Sql;
   readonly #overflow: RowOverflow;
-  /** The batches of all rows that `at` and `range` have read. */
+  /** The total size of the rows that `at` and `range` have read. */
   loadedBytes = 0;
 
   constructor(sql: Sql) {
@@ -41,7 +41,8 @@ export class BatchTable {
   }
 
   insert(row: LogRow): void {
-    // A row with a damaged key can be in the way. The next read of its own offset finds the gap.
+    // OR REPLACE, because a row with a damaged key may occupy this key. A read of its real offset still finds it
+    // missing.
     this.#sql.exec(
       "INSERT OR REPLACE INTO raft_batch VALUES (?, ?, ?, ?, ?, ?, ?, ?)",
       row.baseOffset,
@@ -61,7 +62,10 @@ export class BatchTable {
     return row === undefined ? null : this.#decode(row);
   }
 
-  /** Throws if the row that begins at `endOffset` exists, but is sorted elsewhere because its key has a flipped bit. */
+  /**
+   * Throws if the log really continues at `endOffset`. A bit of the last key that flips from 1 to 0 sorts that row
+   * among the earlier ones, and the log would seem to end before it. This looks for the row under each such key.
+   */
   verifyEnd(endOffset: number): void {
     const digits = [...endOffset.toString(2)].reverse();
     const keys = digits.flatMap((digit, bit) => (digit === "1" ? [endOffset - 2 ** bit] : []));

@@ -14,7 +14,11 @@ export interface ElectionState {
   /** The candidate that got this replica's vote in the epoch; -1 for none. */
   readonly votedId: number;
   readonly votedDirectoryId: Uuid;
-  /** A position up to which this replica may have acknowledged records that it has lost; null for none. */
+  /**
+   * Set when this voter has discarded a damaged log: the end of a log that has every record it may have acknowledged.
+   * Until its new log reaches the floor, the voter votes as if its log ended there. Otherwise its empty log would let
+   * it elect a candidate that lacks committed records. Null if there is no floor.
+   */
   readonly floor: EpochEnd | null;
 }
 

@@ -20,7 +20,10 @@ const START: Table = {
   columns: ["id INTEGER PRIMARY KEY", "start_offset INTEGER NOT NULL", "checksum INTEGER"],
 };
 
-/** The epochs of cleaned batches reveal brokers with another history. This many are kept. */
+/**
+ * How many epochs of deleted batches are kept. They reveal a broker whose log has diverged before the start of this
+ * one.
+ */
 const MAX_CLEANED_EPOCHS = 1000;
 
 export interface EpochStart {
@@ -140,7 +143,8 @@ export class LogIndex {
 
   flush(): void {
     if (!this.#hasChanged) return;
-    // A row with a damaged key can be in the way. Its own key is then missing, which the checksum reveals.
+    // OR REPLACE, because a row with a damaged key may occupy this key. The checksum still reveals that its real key is
+    // missing.
     for (const { epoch, startOffset } of this.#unwrittenEpochs)
       this.#sql.exec("INSERT OR REPLACE INTO raft_epoch VALUES (?, ?)", epoch, startOffset);
     const { startOffset, checksum } = this.#entries;

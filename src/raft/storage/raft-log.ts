@@ -3,7 +3,7 @@
 import { AssertionError, assert } from "../../base/assert.ts";
 import type { Batch } from "../../protocol/record-batch.ts";
 
-/** The limit of Apache's controllers. Quorate's own batches fit in a row. */
+/** The largest batch that Apache's controllers write. Quorate's own batches are smaller, and fit in one row. */
 export const MAX_BATCH_BYTES = 8 * 1024 * 1024;
 
 /** One call of `scrub` verifies about this many bytes, which takes a few milliseconds. */
@@ -69,8 +69,8 @@ export interface RaftLog {
   /** Removes all batches. The log continues at the end of a snapshot. */
   reset(start: EpochEnd): void;
   /**
-   * The largest epoch of the log that is not above `epoch`, else `{ epoch: 0, endOffset: startOffset }`. Epochs of cleaned
-   * batches may still be known.
+   * The largest epoch of the log that is not above `epoch`, with its end offset; `{ epoch: 0, endOffset: startOffset }`
+   * if there is none. Epochs of cleaned batches may still be known.
    */
   endOffsetForEpoch(epoch: number): EpochEnd;
   /** Control batches with baseOffset < `beforeOffset`, newest first. */

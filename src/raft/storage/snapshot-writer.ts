@@ -95,7 +95,10 @@ export class SnapshotWriter {
   }
 }
 
-/** The records of a batch of Apache in batches that fit in a row, or have one record. Unlike in the log, their boundaries have no meaning. */
+/**
+ * Splits a large batch of an Apache snapshot until each part fits in a row or has one record. That is allowed because,
+ * unlike in the log, the batch boundaries of a snapshot have no meaning.
+ */
 function divided(batch: Batch, records = readRecords(batch)): Uint8Array[] {
   const bytes = encodeBatch({ ...batch, records });
   if (bytes.length <= MAX_ROW_BYTES || records.length === 1 || batch.control) return [bytes];

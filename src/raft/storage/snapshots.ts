@@ -97,7 +97,10 @@ export class Snapshots {
     });
   }
 
-  /** At most `maxBytes` from `position` on. Throws DamageError: a broker would store the damage and never start again. */
+  /**
+   * At most `maxBytes` from `position` on. Throws DamageError rather than return damaged bytes, because a broker would
+   * store them and then fail at every start.
+   */
   read(snapshot: Snapshot, position: number, maxBytes: number): Uint8Array {
     const parts: Uint8Array[] = [];
     const end = position + maxBytes;

@@ -237,7 +237,10 @@ export class SqlLog implements StoredLog {
     return row;
   }
 
-  /** Completes a change that has made `endOffset` the end of the table. A damaged key can misdirect a deletion. */
+  /**
+   * Completes a truncation or a reset. It verifies that the table really ends at `endOffset`, because a damaged key can
+   * make a DELETE remove the wrong rows.
+   */
   #endAt(endOffset: number): void {
     this.#tail.clear();
     this.#committedEndOffset = Math.min(this.#committedEndOffset, endOffset);

@@ -1,13 +1,14 @@
 /**
- * The timeouts that adapt to the leader: how long its silence is tolerated before the voters elect another one.
+ * Adapts how long the voters tolerate a silent leader. A short timeout gives a fast failover, but deposes healthy
+ * leaders on a slow network or disk. Two mechanisms, both borrowed from TCP, choose the value:
  *
- * Measured response times let a follower suspect its leader before the configured fetch timeout, never after it. They are
- * estimated like the retransmission timeout of TCP (RFC 6298). The round trip of the network is estimated separately, because
- * it has no long tail.
+ * Measurement shortens it. A follower estimates the usual response time as in RFC 6298, and suspects its leader when a
+ * check takes much longer, at the latest after the configured fetch timeout. The round trip of the network is estimated
+ * separately, because it varies much less than the delays of a busy machine.
  *
- * One rule lengthens the timeouts, like the backoff of TCP: each expiry adds a step, and a series of timely fetches removes all
- * steps. The first step only suspends the early suspicion, which leaves Kafka's behaviour. Each further one doubles the
- * timeouts. So they exceed Kafka's only while the configured ones keep expiring, for example on disks that need 3 s for a write.
+ * Backoff lengthens it. Suppose that the disks need 3 s for a write, so that every leader misses the fetch timeout of 2
+ * s. Each expiry adds a step. The first step turns the early suspicion off, which leaves Kafka's behaviour. Each
+ * further step doubles the timeouts, until a leader can commit. A series of timely fetches removes all steps.
  */
 
 import type { RaftTiming } from "./timing.ts";
@@ -68,7 +69,7 @@ export class AdaptiveTimeouts {
     return Math.floor(this.#roundTripMs);
   }
 
-  /** The silence after which a follower asks the leader whether it is alive. */
+  /** After this much silence a follower checks whether the leader is alive. */
   get unusualIntervalMs(): number {
     const { minLeaderCheckMs, fetchMaxWaitMs } = this.#timing;
     return Math.min(Math.max(this.#interval.usualMaximum, minLeaderCheckMs), 2 * fetchMaxWaitMs);
@@ -107,8 +108,9 @@ export class AdaptiveTimeouts {
   }
 
   /**
-   * A follower has given up its leader, or a leader its followers. One silence counts once: a follower that is cut off returns to
-   * the same leader after each lost pre-vote.
+   * Adds a step of backoff, because a follower has given up its leader, or a leader its followers. A follower that is
+   * cut off returns to the same leader after each lost pre-vote, so calls with the same `silentSinceMs` count only
+   * once.
    */
   onExpiry(silentSinceMs: number): void {
     if (silentSinceMs === this.#silentSinceMs) return;
@@ -141,7 +143,9 @@ class Average {
     this.#mean = mean;
   }
 
-  /** In whole milliseconds, like the clock: a deadline between two of its times would never be due. */
+  /**
+   * Rounded to whole milliseconds, like the clock. A deadline between two ticks of the clock would never become due.
+   */
   get usualMaximum(): number {
     return Math.ceil(this.#mean + USUAL_DEVIATIONS * this.#deviation);
   }

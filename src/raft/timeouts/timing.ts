@@ -19,13 +19,13 @@ export interface RaftTiming {
   readonly minLeaderCheckMs: number;
   /** How long the leader may take to answer that it is alive, in addition to the usual delays. */
   readonly leaderCheckTimeoutMs: number;
-  /** How long a voter's fetch stays parked when only the high watermark has changed. Far voters take turns after it. */
+  /** How long a voter's fetch stays parked when only the high watermark has changed. `awaitTurn` can extend it. */
   readonly highWatermarkLingerMs: number;
   /** How long the leader waits for the first voters to confirm a read barrier before it asks all others. */
   readonly readBarrierLingerMs: number;
   /**
-   * How long records are collected for a voter that no commit needs. Short, because the voters that were to commit them may
-   * have failed.
+   * How long the leader collects records for a voter that the commit does not need. It is short, because that voter is
+   * needed after all if another one has failed.
    */
   readonly recordsLingerMs: number;
   /**
