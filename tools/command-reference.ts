@@ -24,7 +24,7 @@ export function commandReference(): string {
     MARKER,
     "## Exit status",
     table("status", Object.entries(EXIT_MEANINGS)),
-    "Checks report their findings with 2 to 4. The entry of a command lists the statuses of its own.",
+    "Commands that check something report their findings with the statuses 2 to 4, which their entries below list.",
     "## Connection options",
     table("option", (connection ?? []).flatMap(rowOf)),
     ...Object.keys(TASKS).flatMap((task) => [

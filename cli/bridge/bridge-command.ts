@@ -25,7 +25,7 @@ const PORT_ADVICE =
 
 export function defineBridgeCommand(command: Command): Command {
   return withClusterOption(withTokenOptions(command))
-    .description("forward the cluster's Kafka ports on this machine to its remote controllers")
+    .description("connect the brokers on this machine to controllers on Cloudflare, by forwarding local ports")
     .addOption(urlOption().makeOptionMandatory())
     .action(runBridge);
 }

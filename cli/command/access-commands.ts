@@ -78,7 +78,7 @@ function addTokenCommands(program: Command): void {
   addClientCommand(token, "list", "list access tokens, without their secrets").action(
     run(listTokens),
   );
-  addClientCommand(token, "rotate <token-id>", "rotate an access token and print the new one")
+  addClientCommand(token, "rotate <token-id>", "replace the secret of an access token, and print the new token")
     .option(
       "--overlap <seconds>",
       "seconds the old secret stays valid (default: 0; required for a bridge)",

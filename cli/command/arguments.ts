@@ -92,7 +92,7 @@ export function withClusterOption(command: Command, { usesVariable = true } = {}
 }
 
 export function logOption(): Option {
-  const description = "format of events; by default text on a terminal, else json";
+  const description = "format of the log (default: text on a terminal, otherwise json)";
   return new Option("--log <format>", description).choices(["text", "json"]);
 }
 

@@ -38,7 +38,7 @@ interface Options
 export function addClusterCommands(program: Command): void {
   const parent = program
     .command("cluster")
-    .description("manage the clusters of a deployment, with its token");
+    .description("create and manage the clusters of a deployment; needs its BOOTSTRAP_TOKEN");
   const add = (name: string, description: string): Command =>
     parent.command(name).description(description).addOption(urlOption().makeOptionMandatory());
   const withSettings = (command: Command): Command =>
@@ -52,7 +52,7 @@ export function addClusterCommands(program: Command): void {
     .option("--jurisdiction <name>", "keep the controllers in eu, us or fedramp")
     .option(
       "--kafka-port <port>",
-      "port of the first controller at the bridges",
+      "first of the local ports at which bridges offer the controllers to brokers",
       portOf,
       DEFAULT_KAFKA_PORT,
     )
@@ -68,14 +68,14 @@ export function addClusterCommands(program: Command): void {
     const { value } = await clientOf(options).registry.get(name);
     show({ value, lines: JSON.stringify(value, null, 2).split("\n") });
   });
-  withSettings(add("update <name>", "replace all properties, or the expiry"))
+  withSettings(add("update <name>", "change the expiry of a cluster, or replace all its properties, which restarts its controllers"))
     .option("--no-expiry", "remove the expiry")
     .action(async (name: string, options: Options) => {
       const expires_in_seconds = options.expiry === false ? null : options.expiresIn;
       const change = { properties: options.property, expires_in_seconds };
       print([(await clientOf(options).registry.update(name, change)).value]);
     });
-  add("delete <name>", "stop a cluster, and remove its storage after the grace period")
+  add("delete <name>", "stop a cluster, and remove its storage after a grace period (7 days by default)")
     .option("--purge", "remove the storage now; this cannot be undone")
     .addOption(yesOption())
     .action(async (name: string, options: Options) => {
@@ -87,7 +87,7 @@ export function addClusterCommands(program: Command): void {
       if (value.state === "deleted")
         note(`Until the purge, \`quorate cluster undelete ${name}\` brings it back.`);
     });
-  add("undelete <name>", "bring a deleted cluster back").action(async (name, options) =>
+  add("undelete <name>", "restore a deleted cluster during its grace period").action(async (name, options) =>
     print([(await clientOf(options).registry.undelete(name)).value]),
   );
 }

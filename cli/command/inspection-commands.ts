@@ -43,7 +43,7 @@ export function addInspectionCommands(program: Command): void {
     .option("--at <moment>", `show an earlier state: ${MOMENT_FORMS}`, momentOf)
     .action(run(printStatus));
   addClientCommand(program, "log", "print the metadata log as sentences, one event per line")
-    .option("--records", "print each record instead")
+    .option("--records", "print the individual records instead of sentences")
     .option("--follow", "keep printing records as they are committed", false)
     .option(
       "--from <offset>",
@@ -58,13 +58,13 @@ export function addInspectionCommands(program: Command): void {
 }
 
 function addHistoryCommands(program: Command): void {
-  addClientCommand(program, "why", "explain the leader of a partition, or the voters of the quorum")
+  addClientCommand(program, "why", "explain why a partition has its leader, or how the quorum got its voters")
     .argument("<topic>", "name of the topic; `voters` without a partition for the quorum")
     .argument("[partition]", "index of the partition", integerOf)
     .option("--at <moment>", `explain an earlier state: ${MOMENT_FORMS}`, momentOf)
     .option("--limit <count>", "number of changes to print", integerOf, 10)
     .action(run(why));
-  addClientCommand(program, "diff", "show what differs between two moments")
+  addClientCommand(program, "diff", "show how the metadata has changed between two points in time")
     .argument("<from>", MOMENT_FORMS, momentOf)
     .argument("[to]", "the same (default: now)", momentOf)
     .option("--type <types>", "only items of these types, such as topic,config", listOf)

@@ -68,10 +68,10 @@ export function addDeployCommands(program: Command): void {
     .action(checkDeployment);
   add(
     "single",
-    `deploy one Worker, with the token of the deployment from ${DEPLOYMENT_TOKEN_FILE}`,
+    `deploy everything as one Worker; its BOOTSTRAP_TOKEN is kept in ${DEPLOYMENT_TOKEN_FILE}`,
   ).action(deploySingle);
-  add("init", "deploy all Workers for the first time").action(deployAll);
-  add("gateway", "update the gateway; no controller restarts").action(async (options) =>
+  add("init", "deploy the gateway and each controller as separate Workers, for the first time").action(deployAll);
+  add("gateway", "update the gateway Worker without restarting the controllers").action(async (options) =>
     deploy(gatewayConfig(await readDeployment()), options),
   );
   withClusterOption(withTokenOptions(add("controllers", "update the controllers one at a time")))

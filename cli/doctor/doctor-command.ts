@@ -18,10 +18,10 @@ interface DoctorOptions extends GatewayOptions {
 const MAX_BACKUP_AGE_HOURS = 26;
 
 export function addDoctorCommand(program: Command): void {
-  addClientCommand(program, "doctor", "check a running cluster and say what to change")
-    .option("--skip <checks>", `omit some of ${CHECK_NAMES.join(", ")}`, addCheckNames)
-    .option("--backup <path>", "a backup file, or a folder with files *.backup (default: R2)")
-    .option("--max-backup-age <hours>", "warn above this age", integerOf, MAX_BACKUP_AGE_HOURS)
+  addClientCommand(program, "doctor", "check a running cluster for risks, and suggest remedies")
+    .option("--skip <checks>", `checks to skip, separated by commas: ${CHECK_NAMES.join(", ")}`, addCheckNames)
+    .option("--backup <path>", "the backup to check: a file, or a folder of *.backup files (default: the R2 bucket of the deployment)")
+    .option("--max-backup-age <hours>", "warn if the newest backup is older than this", integerOf, MAX_BACKUP_AGE_HOURS)
     .option(
       "--other-url <url>",
       "the gateway of another `quorate controller`, for its certificates; repeatable",

@@ -137,10 +137,10 @@ quorate completion zsh >~/.zfunc/_quorate
 
 const NOT_OK_TO_STOP = {
   2: "stopping is not safe yet",
-  3: "partitions have too few other replicas, so waiting does not help",
+  3: "some partitions have too few replicas to survive the stop, so waiting does not help",
 };
 const PERMANENT = {
-  78: "a restart cannot help, as with invalid properties or another cluster's data",
+  78: "an error that a restart cannot fix, such as invalid properties or the data of another cluster",
 };
 const CANCELLED = { 2: "with --wait: the operation was cancelled" };
 const PARTIAL = { 2: "the election has failed for some partitions" };
@@ -161,11 +161,11 @@ export const OWN_STATUSES: Readonly<Record<string, Readonly<Record<number, strin
   "quorate doctor": {
     2: "a check has a warning",
     3: "a check is critical",
-    4: "no finding, but a check could not be made",
+    4: "no problem was found, but a check could not run",
   },
   "quorate broker ok-to-stop": NOT_OK_TO_STOP,
   "quorate broker maintenance enable": NOT_OK_TO_STOP,
   "quorate broker maintenance disable": { 2: "the maintenance has not ended within --timeout" },
-  "quorate verify": { 2: "a controller is not known to be intact and equal" },
-  "quorate migrate check": { 2: "there is a blocker" },
+  "quorate verify": { 2: "a controller is damaged, differs from the others, or could not be checked" },
+  "quorate migrate check": { 2: "something prevents the migration" },
 };

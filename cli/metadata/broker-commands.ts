@@ -24,7 +24,7 @@ export function addBrokerCommands(program: Command): void {
     .action(run(describeBroker));
   addDecommissionCommands(broker);
   addRestartCommands(broker);
-  addClientCommand(broker, "unregister", "remove the registration of a broker that is gone")
+  addClientCommand(broker, "unregister", "remove a stopped broker from the cluster; does not move its replicas")
     .argument("<id>", "node id of the broker", integerOf)
     .addOption(yesOption())
     .action(run(unregisterBroker));

@@ -58,9 +58,9 @@ export function addConfigCommands(program: Command): void {
     .option("--all", "also list inherited and default values")
     .action(run(listConfigs));
   add("get <name>", "print the value of a config").action(run(getConfig));
-  add("set", "set configs, all or none")
+  add("set", "set one or more configs atomically")
     .argument("[name=value...]", "the configs", addConfig)
-    .option("--file <path>", "also set the configs of this properties file; for secrets")
+    .option("--file <path>", "also set the configs in this properties file, which keeps secrets off the command line")
     .addOption(dryRunOption())
     .action(run(setConfigs));
   add("reset <names...>", "remove configs, so that their defaults apply")

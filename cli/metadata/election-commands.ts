@@ -16,7 +16,7 @@ const PARTIAL_STATUS = 2;
 
 export function addElectionCommands(program: Command): void {
   const parent = program.command("election").description("elect the leaders of partitions");
-  addClientCommand(parent, "preferred", "make the first replica the leader, if it is in the ISR")
+  addClientCommand(parent, "preferred", "move leadership back to the preferred (first) replica, if it is in sync")
     .argument("[topic]", "name of the topic (default: all topics)")
     .argument("[partition]", "index of the partition (default: all)", integerOf)
     .action(
@@ -25,7 +25,7 @@ export function addElectionCommands(program: Command): void {
         return elect(client, { election_type: "PREFERRED", partitions });
       }),
     );
-  addClientCommand(parent, "unclean", "give offline partitions a leader that may lack messages")
+  addClientCommand(parent, "unclean", "elect an out-of-sync replica as leader of offline partitions; this can lose messages")
     .argument("<topic>", "name of the topic")
     .argument("[partition]", "index of the partition (default: all)", integerOf)
     .addOption(yesOption())

@@ -44,17 +44,17 @@ interface Attempt extends Output {
 export function addRestartCommands(broker: Command): void {
   const unavoidable = [
     "--allow-unavoidable",
-    "accept the effect on partitions that have too few other replicas",
+    "ignore partitions that have too few replicas to ever survive the stop, such as those with one replica",
   ] as const;
   const timeout = [
     "--timeout <seconds>",
-    "end --wait after this time (default: never)",
+    "with --wait: give up after this time (default: never)",
     integerOf,
   ] as const;
   addClientCommand(
     broker,
     "ok-to-stop",
-    "check that no partition would go offline or below min ISR",
+    "check that stopping brokers takes no partition offline or below min.insync.replicas",
   )
     .argument(
       "[id...]",
@@ -70,18 +70,18 @@ export function addRestartCommands(broker: Command): void {
   addClientCommand(
     maintenance,
     "enable",
-    "check and reserve a broker, and move its leaderships away",
+    "prepare a restart: check that the broker can stop, reserve it, and move partition leaders off it",
   )
     .argument("<id>", "node id of the broker", integerOf)
-    .option("--holder <name>", "name of the reservation, unique to this script (default: random)")
+    .option("--holder <name>", "a unique name for your reservation, so that a retry recognizes it (default: random)")
     .option(...unavoidable)
     .option("--force", "skip the check, for example to take the leaderships from a failing broker")
-    .option("--wait", "wait for the reservation, and then until the broker can stop")
+    .option("--wait", "wait until the broker is reserved and safe to stop")
     .option(...timeout)
     .action(run(enableMaintenance));
-  addClientCommand(maintenance, "disable", "return the leaderships once the broker is in sync")
+  addClientCommand(maintenance, "disable", "finish a restart: once the broker is in sync, release it and move partition leaders back")
     .argument("<id>", "node id of the broker", integerOf)
-    .option("--holder <name>", "change nothing if the reservation has another name")
+    .option("--holder <name>", "only end the maintenance if it was enabled with this --holder")
     .option("--force", "end the maintenance although the broker is not in sync")
     .option("--wait", "wait until the maintenance has ended")
     .option(...timeout)

@@ -30,7 +30,7 @@ const STATES = [
 ];
 
 export function addTopicCommands(program: Command): void {
-  const topic = program.command("topic").description("list, create, extend and delete topics");
+  const topic = program.command("topic").description("list, create, change and delete topics");
   addClientCommand(topic, "list", "list topics")
     .option("--prefix <text>", "only topics whose name begins with this text")
     .action(run((client, { prefix }: { prefix?: string }) => listTopics(client, prefix)));
@@ -55,7 +55,7 @@ export function addTopicCommands(program: Command): void {
     .addOption(
       new Option(
         "--partitions <count>",
-        "new total number of partitions; they cannot be removed again",
+        "new total number of partitions; it can never be lowered",
       )
         .argParser(integerOf)
         .conflicts(["replicationFactor", "execute", "rate", "movesPerBroker", "save"]),
@@ -63,7 +63,7 @@ export function addTopicCommands(program: Command): void {
     .addOption(dryRunOption().conflicts("execute"))
     .option(
       "--replication-factor <count>",
-      "new number of replicas of each partition; takes the options below",
+      "new number of replicas of each partition; the options below control the moves",
       countUpTo(MAX_REPLICATION_FACTOR),
     );
   withPlanOptions(alter).action(run(alterTopic));
@@ -71,7 +71,7 @@ export function addTopicCommands(program: Command): void {
     .addOption(yesOption())
     .action(run(deleteTopic));
   const partition = program.command("partition").description("find partitions that need attention");
-  addClientCommand(partition, "list", "list the partitions that are in a state, or on a broker")
+  addClientCommand(partition, "list", "list partitions by state, such as offline, or by broker")
     .addOption(new Option("--state <state>", "the state to list").choices(STATES))
     .option("--broker <id>", "only partitions with a replica on this broker", integerOf)
     .action(run(listPartitions));

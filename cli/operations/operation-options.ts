@@ -26,7 +26,7 @@ const UNIT_BYTES = new Map([
   ["gib", 2 ** 30],
 ]);
 
-export const RATE_HELP = "what each broker may copy per second, such as 100MiB, or unlimited";
+export const RATE_HELP = "replication throttle per broker and second, such as 100MiB, or unlimited";
 
 /** Bytes per second; 0 for "unlimited". The unit is required, because a move never ends at a rate of 50 bytes. */
 export function rateOf(text: string): number {
@@ -47,7 +47,7 @@ export function withExecuteOptions(command: Command): Command {
     .option("--rate <size>", `${RATE_HELP} (default: 50MiB)`, rateOf)
     .option(
       "--moves-per-broker <count>",
-      "concurrent moves from and to each broker (default: 5)",
+      "how many partitions may move from or to one broker at a time (default: 5)",
       countUpTo(MAX_ACTIVE_MOVES),
     )
     .hook("preAction", () => {

@@ -28,31 +28,31 @@ import { waitForOperation } from "./wait-for-operation.ts";
 
 export function addReassignmentCommands(program: Command): void {
   withPlanOptions(
-    addClientCommand(program, "rebalance", "even out replicas and leaders over brokers and racks"),
+    addClientCommand(program, "rebalance", "spread replicas and leaders evenly across brokers and racks"),
   ).action(run((client, options: PlanOptions) => runPlan(client, { goal: "rebalance" }, options)));
   const parent = program
     .command("reassignment")
-    .description("watch and control the moves of replicas");
+    .description("watch and control replica moves, such as those of a decommission or rebalance");
   const add = (name: string, description: string) => addClientCommand(parent, name, description);
-  add("list", "show the latest operation, and the reassignments in progress")
+  add("list", "show the latest operation (such as a rebalance) and the reassignments in progress")
     .option("--wait", "show the progress until the operation has ended")
     .action(run(listReassignments));
-  add("pause", "let the operation start no further move").action(run(pauseOperation));
+  add("pause", "pause the running operation; moves in progress still finish").action(run(pauseOperation));
   add("resume", "continue a paused operation").action(run(resumeOperation));
-  add("rate", "change the throttle of the operation")
+  add("rate", "change the replication throttle of the running operation")
     .argument("<size>", RATE_HELP, rateOf)
     .action(run(setRate));
-  add("cancel", "cancel the operation, or the reassignment of one partition")
-    .argument("[topic]", "name of the topic (default: the operation)")
+  add("cancel", "cancel the running operation, or the reassignment of one partition")
+    .argument("[topic]", "name of the topic; omit it to cancel the running operation")
     .argument("[partition]", "index of the partition", integerOf)
     .action(run(cancel));
   add("export", "print the current replicas in the format of kafka-reassign-partitions.sh")
     .argument("[topic...]", "names of topics (default: all that you may describe)")
     .action(run(exportAssignments));
-  withExecuteOptions(add("apply", "move partitions to the replicas in a file"))
+  withExecuteOptions(add("apply", "reassign partitions as listed in a JSON file"))
     .argument("<file>", "JSON in the format of kafka-reassign-partitions.sh")
     .action(run(applyFile));
-  add("start <topic>", "give one partition other replicas, without a throttle")
+  add("start <topic>", "reassign one partition to other brokers, without a throttle")
     .argument("<partition>", "index of the partition", integerOf)
     .requiredOption(
       "--replicas <id,...>",

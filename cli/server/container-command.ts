@@ -24,7 +24,7 @@ export function addContainerCommand(program: Command): void {
     new Option(flags, description).env(variable);
   program
     .command("container")
-    .description("run one controller from the variables KAFKA_*, and format an empty directory")
+    .description("run one controller with the KAFKA_* environment variables, formatting its directory if it is empty")
     .addOption(option("--cluster-id <id>", "CLUSTER_ID", "cluster id; the same on all nodes"))
     .addOption(
       option(
@@ -44,7 +44,7 @@ export function addContainerCommand(program: Command): void {
       option(
         "--new-cluster <boolean>",
         "QUORATE_NEW_CLUSTER",
-        "whether controllers that are all empty start a new cluster (default: true)",
+        "whether to create a new cluster if all controllers are empty (default: true)",
       ).choices(["true", "false"]),
     )
     .addOption(

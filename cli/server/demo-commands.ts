@@ -9,7 +9,7 @@ export function addDemoCommands(program: Command): void {
   const demo = program.command("demo").description("control the brokers of `quorate start --demo`");
   demo
     .command("add")
-    .description("start further brokers, which have no replicas")
+    .description("add empty brokers to the demo, for example to try a rebalance")
     .addArgument(new Argument("<broker...>", "broker ids").choices(SPARE_BROKER_IDS.map(String)))
     .option("--data <folder>", "data folder of the demo", DEMO_DATA)
     .action((brokers: string[], { data }: { data: string }) => {
@@ -23,10 +23,10 @@ export function addDemoCommands(program: Command): void {
   const commands = [
     [
       "silence",
-      "stop the heartbeats of a broker",
+      "simulate the failure of a broker by stopping its heartbeats",
       "is silent. The controller fences it in a few seconds.",
     ],
-    ["revive", "let a silent broker continue", "sends heartbeats again, and rejoins its ISRs."],
+    ["revive", "resume the heartbeats of a silenced broker", "sends heartbeats again, and rejoins its ISRs."],
   ] as const;
   for (const [name, description, result] of commands) {
     demo

@@ -23,7 +23,7 @@ export function addFollowCommand(program: Command): void {
     .option("--http-port <port>", "port of the console and the HTTP API", portOf, DEFAULT_HTTP_PORT)
     .option(
       "--property <name=value>",
-      "set a retention, or a default of the cluster's configs; repeatable",
+      "set a property, such as the retention of the copy or a config default of the cluster; repeatable",
       addProperty,
       {},
     )

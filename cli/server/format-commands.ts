@@ -41,7 +41,7 @@ export function addFormatCommands(program: Command): void {
     .addOption(
       new Option(
         "--recover",
-        "replace the lost directory of a voter, which then recovers from the other voters",
+        "format a new disk for a voter that has lost its data; it then copies the log from the other voters",
       ).conflicts("standalone"),
     )
     .action(async (options: FormatOptions) => {
@@ -52,7 +52,7 @@ export function addFormatCommands(program: Command): void {
     });
   program
     .command("random-uuid")
-    .description("print a random id for a cluster or a directory")
+    .description("print a random UUID, for use as a cluster id or directory id")
     .action(() => {
       const uuid = newUuid();
       show({ value: { uuid }, lines: [uuid] });

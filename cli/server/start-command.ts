@@ -39,7 +39,7 @@ export function addStartCommand(program: Command): void {
     )
     .option(
       "--processes",
-      "run `quorate controller` for each voter, to try failures; needs a data folder of its own",
+      "run each controller as a separate process, to try failovers; needs its own --data folder",
       false,
     )
     .option(
@@ -52,7 +52,7 @@ export function addStartCommand(program: Command): void {
       addProperty,
       {},
     )
-    .option("--restrict-anonymous", "allow an authorizer without User:ANONYMOUS in super.users")
+    .option("--restrict-anonymous", "start with an authorizer even though User:ANONYMOUS, the principal of local brokers, is not in super.users")
     .addOption(logOption())
     .action(runStart);
 }

@@ -15,7 +15,7 @@ export function addMigrateCommand(program: Command): void {
     .command("migrate")
     .description("move a cluster from Apache Kafka's controllers to Quorate, or back");
   withClusterOptions(migrate.command("check"))
-    .description("read a running cluster, and print its blockers and the steps of its move")
+    .description("check whether a running Kafka cluster can move to Quorate, and print the steps")
     .argument("[files...]", "properties files of the controllers")
     .addOption(
       new Option("--to <target>", "where the new controllers run")
@@ -24,7 +24,7 @@ export function addMigrateCommand(program: Command): void {
     )
     .option(
       "--controllers <id@host:port,...>",
-      "the new controllers, if the route adds some (default: free ids and ports)",
+      "the new controllers, if the migration has to add some (default: free ids and ports)",
       controllersOf,
     )
     .action(async (files: string[], options: CheckOptions) => {

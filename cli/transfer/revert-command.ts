@@ -11,11 +11,11 @@ export function addRevertCommand(migrate: Command): void {
   migrate
     .command("revert")
     .description(
-      "convert the directory of a stopped controller for Apache Kafka; a dry run by default",
+      "convert the directory of a stopped controller for Apache Kafka; a dry run without --execute",
     )
     .argument("<file>", "properties file of the controller")
     .option("--override <name=value>", "replace a property of the file; repeatable", addValue)
-    .option("--apache-upgraded", "a newer Apache release is installed than before the adoption")
+    .option("--apache-upgraded", "confirm that the installed Apache release supports the feature levels raised since --adopt")
     .option("--execute", "make the change")
     .action(async (path: string, options: RevertOptions & { readonly override?: string[] }) => {
       requireNodeSqlite();

@@ -33,7 +33,7 @@ export function addTransferCommands(program: Command): void {
   );
   addRecoverCommand(program);
   withReplaceableTarget(program.command("restore"))
-    .description("create all controllers from a backup; a dry run by default")
+    .description("create a new quorum from a backup; a dry run without --execute")
     .argument("<file>", "the backup");
 }
 
@@ -41,35 +41,35 @@ export function addTransferCommands(program: Command): void {
 export function addImportAndExportCommands(migrate: Command): void {
   withReplaceableTarget(migrate.command("import"))
     .description(
-      "create all controllers from the metadata of Kafka controllers or brokers; a dry run by default",
+      "create a Quorate quorum from the metadata of Apache Kafka controllers or brokers; a dry run without --execute",
     )
     .argument("<sources...>", SOURCES)
-    .option("--token-file <path>", "file with the local token of a follower")
+    .option("--token-file <path>", "file with the token that `quorate follow` requires, if its URL is a source")
     .option("--command-config <file>", "client properties for the TLS listeners of the brokers")
     .option(
       "--bridge-token-file <path>",
-      "accept the token in this file for bridges; creates a missing file, also in a dry run",
+      "file with an access token that bridges can use in the new cluster; created if missing, also in a dry run",
     );
   withBrokers(withPlan(migrate.command("export")))
-    .description("write metadata directories for Apache Kafka controllers; a dry run by default")
+    .description("write metadata directories for Apache Kafka controllers; a dry run without --execute")
     .argument("<sources...>", SOURCES)
-    .option("--token-file <path>", "file with the local token of a follower")
+    .option("--token-file <path>", "file with the token that `quorate follow` requires, if its URL is a source")
     .requiredOption("--output <folder>", "new folder for the directories");
 }
 
 function addRecoverCommand(program: Command): void {
   const config = new Option(
     "--config <file>",
-    "make the controller with these properties the only voter, on its own machine",
+    "properties file of a controller on this machine, which becomes the only voter",
   );
   const command = program
     .command("recover")
     .description(
-      "replace a quorum that has lost its majority by one with the newest metadata that is left; a dry run by default",
+      "create a new quorum from the newest surviving metadata after most controllers are lost; a dry run without --execute",
     )
     .argument(
       "[sources...]",
-      "directories of controllers and brokers, URLs of running controllers, backups; the target is read too",
+      "everything that survives: directories of controllers and brokers, URLs of running controllers, and backups; existing data at the target is included",
     )
     .addOption(
       config.conflicts(["data", "output", "url", "controllers", "controllerIds", "kafkaPort"]),
@@ -104,7 +104,7 @@ function withBrokers(command: Command): Command {
   return command
     .option(
       "--broker <folder>",
-      "log directory of a broker to compare the source with; repeatable",
+      "log directory of a broker, to check that it has no newer metadata than the source; repeatable",
       (path: string, before: string[] = []) => [...before, path],
     )
     .action(runTransfer);
@@ -118,7 +118,7 @@ function withReplaceableTarget(command: Command): Command {
 
 function withQuorateTarget(command: Command): Command {
   // QUORATE_URL is ignored, because it usually names the cluster that was backed up.
-  const url = new Option("--url <url>", "write to this empty deployment, with BOOTSTRAP_TOKEN");
+  const url = new Option("--url <url>", "write to the empty deployment at this URL; needs its BOOTSTRAP_TOKEN");
   const output = new Option(
     "--output <folder>",
     "write a directory for each `quorate controller` to this new folder",
@@ -146,7 +146,7 @@ function withQuorateTarget(command: Command): Command {
 function withPlan(command: Command): Command {
   return command
     .option("--execute", "make the change")
-    .option("--accept <risks>", `continue despite these risks: ${RISK_NAMES.join()}`, risksOf)
+    .option("--accept <risks>", `continue despite these risks, which the dry run explains (separated by commas): ${RISK_NAMES.join(", ")}`, risksOf)
     .option(
       "--controllers <id@host:port,...>",
       "addresses at which brokers reach the new controllers",

@@ -24,7 +24,7 @@ export function addVerifyCommand(program: Command): void {
   addClientCommand(
     program,
     "verify",
-    "check the storage of all controllers and compare their states",
+    "check the storage of all controllers for damage, and that they have the same metadata",
   )
     .addOption(
       new Option(

@@ -66,7 +66,7 @@ export interface Recovery {
 }
 
 export interface SourceOptions {
-  /** The file with the local token of a follower. */
+  /** The file with the token that `quorate follow` requires, if its URL is a source. */
   readonly tokenFile?: string;
   /** Client properties for the TLS listeners of brokers. */
   readonly commandConfig?: string | undefined;

@@ -13,9 +13,9 @@ export const CONNECTIONS = {
    * HTTP listener. A further connection replaces an idle one, but a client never replaces a broker.
    */
   total: 2000,
-  /** Connections in a TLS handshake, and again those in a SASL login. A further one replaces the oldest of the address with the most. */
+  /** Connections in a TLS handshake. The same limit applies separately to SASL logins. Beyond it, the address with the most such connections loses its oldest one. */
   logins: 1000,
-  /** Connections that have acted as a voter. They do not count towards the total, and only replace each other. */
+  /** Connections of other voters. They do not count towards `max.connections`, and clients cannot displace them. */
   ofVoters: 200,
   /** The time for a TLS handshake, a SASL login or the headers of an HTTP request. Then the connection is closed. */
   loginTimeoutMs: 10_000,
@@ -39,7 +39,7 @@ export const MEMORY = {
   unsentResponseBytes: 12 * 1024 * 1024,
   /** The caches of all controllers of an isolate on Cloudflare. Beyond it, the oldest caches are cleared. */
   cacheBytes: 10 * 1024 * 1024,
-  /** The plan that a controller executes and the one that a client reads, for 200,000 partitions each. A request for a further plan waits. */
+  /** Plans for moving replicas: enough for one that is running and one that a client reads, with 200,000 partitions each. A request for a further plan waits. */
   planBytes: 10 * 1024 * 1024,
   /** The reserve for Raft's incoming messages, which clients cannot use. Beyond it, the voter connection with the oldest request is closed. */
   raftRequestBytes: 8 * 1024 * 1024,
@@ -82,18 +82,18 @@ export const SIZE = {
 
 /** How much work runs at a time. */
 export const WORK = {
-  /** The work of a controller in one event, in units of about 8 microseconds. Further work continues in later events, in which principals take turns. */
+  /** The work that a controller does without a break, in units of about 8 microseconds. Longer work is divided into steps, so that heartbeats and other clients are served in between. */
   eventUnits: 2000,
   /** How long an HTTP read waits behind expensive reads of its own principal. Then it gets `REQUEST_TIMED_OUT`. */
   readBacklogMs: 2000,
-  /** The work of deciding one change or of one Kafka read, about ten seconds. A request that needs more fails with `POLICY_VIOLATION`, and changes nothing. */
+  /** The total work for one change or one Kafka read, in the same units: about ten seconds. A request that needs more fails with `POLICY_VIOLATION`, and changes nothing. */
   requestUnits: 1_250_000,
 
-  /** The changes, and separately the reads, that the gateway of `quorate controller` has in flight at a controller. A read counts several times. Further calls wait. */
+  /** Concurrent changes that the gateway of `quorate controller` sends to one controller. Reads have a limit of the same size, of which each read takes several places. Further calls wait. */
   gatewayCalls: 64,
-  /** The calls in flight with tokens that no controller has accepted yet. Further ones wait, and their addresses take turns. */
+  /** Concurrent calls of that gateway with access tokens that are not verified yet. Further calls wait, and client addresses take turns. */
   gatewayUnverifiedCalls: 8,
-  /** The long polls of the log that the gateway of `quorate controller` has at a controller. Further ones return within a second. */
+  /** Reads of that gateway that wait at one controller for new records (long polls). Further ones return within a second. */
   gatewayPolls: 128,
   /** How long an HTTP request waits for its turn at a limit of the gateway. Then it gets 429 or 503. */
   gatewayWaitMs: 5000,
@@ -103,13 +103,13 @@ export const WORK = {
 export const RATE = {
   /** The records that one principal without `ALTER` on the cluster writes (`quorate.change.bytes.per.second`). Beyond it, its further changes wait. */
   changeBytesPerSecond: 1024 * 1024,
-  /** A principal that has been idle can write the records of this much time at once. */
+  /** The burst for that rate: a principal that has been idle can write this much time's allowance at once. */
   changeBurstMs: 300_000,
-  /** How long a change waits for the rate of its principal. Then it gets `REQUEST_TIMED_OUT`, because a broker forwards no other request meanwhile. */
+  /** How long a change waits when its principal has exceeded that rate. Then it gets `REQUEST_TIMED_OUT`, because a waiting change blocks all other requests that its broker forwards. */
   changeDelayMs: 3000,
   /** The large requests and replies of one token between the gateway of `quorate controller` and a controller. Further calls wait. */
   gatewayBytesPerSecond: 8 * 1024 * 1024,
-  /** The cluster names that a gateway looks up in the registry because Workers KV lacks them. Further requests get 503. */
+  /** Lookups of cluster names that are not in the gateway's cache (Workers KV), such as names that do not exist. Further requests get 503. */
   registryLookupsPerSecond: 20,
 
   /**
@@ -117,7 +117,7 @@ export const RATE = {
    * client does not wait for them and the delay reaches 10 s, all logins of that address for the account fail.
    */
   failedLoginsPerSecond: 1,
-  /** The same for all accounts of one address together. */
+  /** Failed logins of one address for all accounts together, with the same effect. */
   failedLoginsOfAddressPerSecond: 20,
   /**
    * Log lines about the refusals of one address or principal, after a burst of 100 s; ten times as many for all clients. Further

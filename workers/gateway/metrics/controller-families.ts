@@ -275,7 +275,7 @@ const OURS: readonly ControllerFamily[] = [
   ),
   gauge(
     "quorate_controller_deployment_id",
-    "The property quorate.deployment.id.",
+    "The value of quorate.deployment.id, which shows whether the controller runs the latest deployed code.",
     ({ deploymentId }) => deploymentId,
   ),
   gauge(
@@ -285,7 +285,7 @@ const OURS: readonly ControllerFamily[] = [
   ),
   gauge(
     "quorate_voter_lag_records",
-    "Records that each voter lags behind this leader. A voter that has not fetched from it yet lacks the whole log.",
+    "Number of records by which each voter lags behind this leader. Until a voter has fetched from this leader, its lag is the whole log.",
     ({ raft }) =>
       raft.voterLags?.map(({ voterId, records }) => sample({ voter_id: voterId }, records)) ?? null,
   ),
@@ -301,17 +301,17 @@ const OURS: readonly ControllerFamily[] = [
   ),
   gauge(
     "quorate_follower_staleness_seconds",
-    "The copy of `quorate follow` has every record that was committed this long ago.",
+    "How far the copy of `quorate follow` may lag behind the cluster, in seconds.",
     ({ stalenessMs }) => (stalenessMs === undefined ? null : stalenessMs / 1000),
   ),
   gauge(
     "quorate_under_min_isr_partitions",
-    "Partitions with a leader and fewer replicas in sync than min.insync.replicas. They refuse acks=all. With many incomplete ISRs the value is as of the previous scrape.",
+    "Partitions with a leader and fewer replicas in sync than min.insync.replicas. They refuse acks=all. If many partitions are under-replicated, the value is one scrape old.",
     ({ metadata }) => metadata?.minIsrCounts?.["under-min-isr"] ?? null,
   ),
   gauge(
     "quorate_at_min_isr_partitions",
-    "Under-replicated partitions with exactly min.insync.replicas in sync. With many incomplete ISRs the value is as of the previous scrape.",
+    "Under-replicated partitions with exactly min.insync.replicas in sync. If many partitions are under-replicated, the value is one scrape old.",
     ({ metadata }) => metadata?.minIsrCounts?.["at-min-isr"] ?? null,
   ),
   gauge(
@@ -344,7 +344,7 @@ const OURS: readonly ControllerFamily[] = [
   ),
   gauge(
     "quorate_brokers_watched",
-    "Unfenced brokers whose crash the active controller would now detect before the end of their session.",
+    "Unfenced brokers whose connections the active controller watches, so that it can fence them right after a crash instead of when their session expires.",
     ({ metadata }) => metadata?.watchedBrokers ?? 0,
   ),
   counter(
@@ -360,7 +360,7 @@ const OURS: readonly ControllerFamily[] = [
   ),
   counter(
     "quorate_api_calls_total",
-    "Calls of gateways to this controller since it started, by kind.",
+    "Calls that HTTP gateways have made to this controller since it started, by kind.",
     ({ runtime }) => byLabel("kind", runtime.apiCalls),
   ),
   counter(

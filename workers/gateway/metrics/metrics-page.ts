@@ -39,7 +39,7 @@ export function metricsPage(scraped: readonly Scraped[]): string {
   const parked = family(
     {
       name: "quorate_controller_parked",
-      help: "1 while the controller is parked and reports no other values, else 0.",
+      help: "1 while the controller is stopped because its cluster is idle (parked), else 0. A parked controller reports no other values.",
     },
     "gauge",
     scraped.map(({ controllerId, isParked }) => ({

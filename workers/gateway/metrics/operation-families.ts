@@ -11,7 +11,7 @@ function ofOperation(read: (operation: OperationFacts) => number | boolean): Rea
 export const OPERATION_FAMILIES: readonly ControllerFamily[] = [
   gauge(
     "quorate_operation_in_progress",
-    "1 from the start of an operation that moves replicas to its end, else 0.",
+    "1 while an operation that moves replicas, such as a decommission or a rebalance, has not ended, else 0.",
     ofOperation(() => true),
   ),
   gauge(

@@ -38,12 +38,12 @@ export const STORAGE_FAMILIES: readonly ControllerFamily[] = [
   ),
   ofStorage(
     "quorate_state_rebuilding",
-    "1 while the controller rebuilds its state from a snapshot and the log. With authentication it reports only its faults meanwhile.",
+    "1 while the controller rebuilds its state from a snapshot and the log. If access tokens are required, it reports only its faults during that time.",
     ({ isRebuilding }) => Number(isRebuilding),
   ),
   ofStorage(
     "quorate_brokers_ahead",
-    "Brokers with metadata that the quorum lacks.",
+    "Brokers that have newer metadata than the quorum, for example after a restore. They receive no updates.",
     ({ brokersAhead }) => brokersAhead.length,
   ),
 ];

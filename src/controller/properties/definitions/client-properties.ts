@@ -24,7 +24,7 @@ export const ACCESS_PROPERTIES = {
   "quorate.http.client.address.header": {
     byDefault: "CF-Connecting-IP",
     note: "`quorate start`: none. `quorate controller`: one that it sets itself",
-    doc: "The header with the address of the client, used for ACLs, the log and the limit on failed authentications. The proxy in front of the gateway must overwrite this header, as with `X-Real-IP`; never name one that a client can set or extend. Without a header every client has the address `127.0.0.1`, and the limit on failed authentications is off. `wrangler dev` is for local use only: it trusts what its clients send in this header.",
+    doc: "The HTTP header from which the gateway takes the address of a client, for ACLs, the log and the limit on failed authentications. Name only a header that your proxy always overwrites, such as `X-Real-IP`, or clients can forge their address. Without a header, every client has the address `127.0.0.1`, and the limit on failed authentications is off. `wrangler dev` is for local use only: it trusts what its clients send in this header.",
   },
   "delegation.token.secret.key": {
     byDefault: null,
@@ -33,12 +33,12 @@ export const ACCESS_PROPERTIES = {
   "delegation.token.max.lifetime.ms": {
     byDefault: 604_800_000,
     min: 1,
-    doc: "Time after its creation until which a token can be renewed.",
+    doc: "Maximum lifetime of a delegation token, including all renewals.",
   },
   "delegation.token.expiry.time.ms": {
     byDefault: 86_400_000,
     min: 1,
-    doc: "Lifetime of a token that is not renewed.",
+    doc: "Lifetime of a delegation token that is not renewed.",
   },
   "delegation.token.expiry.check.interval.ms": {
     byDefault: 3_600_000,
@@ -51,7 +51,7 @@ export const LIMIT_PROPERTIES = {
   "quorate.max.partitions": {
     byDefault: 10_000_000,
     min: 1,
-    doc: "Maximum number of partitions in the cluster. Beyond it, new topics and partitions get `POLICY_VIOLATION`. In a large cluster it applies once a new active controller has counted the partitions.",
+    doc: "Maximum number of partitions in the cluster. Beyond it, new topics and partitions get `POLICY_VIOLATION`. After a failover in a large cluster, the limit applies only once the new active controller has counted the partitions.",
   },
   "controller.quota.window.num": {
     byDefault: 11,
@@ -66,33 +66,33 @@ export const LIMIT_PROPERTIES = {
   "quorate.http.requests.per.second": {
     byDefault: 0,
     min: 0,
-    doc: "Limit on the HTTP calls of one principal to one controller, across all its tokens, with bursts of twice as many. 0 disables it. A list that the gateway reads in parts is one call per part.",
+    doc: "Maximum rate of HTTP requests of one principal to one controller, across all its tokens. A burst can have twice as many. A long list counts once for each part in which the gateway reads it. 0 disables the limit.",
   },
   "quorate.change.bytes.per.second": {
     byDefault: RATE.changeBytesPerSecond,
     min: 0,
-    doc: "Limit on the records that one principal without `ALTER` on the cluster writes, over all transports. After a [burst](limits.md), its further changes wait. The requests of brokers and revocations of access tokens do not count. 0 disables it, and it has no effect without an authorizer.",
+    doc: "Maximum rate at which one principal can write metadata, over HTTP and Kafka together. Beyond it and an initial [burst](limits.md), the changes of that principal wait. Principals with `ALTER` on the cluster are exempt. The requests of brokers and revocations of access tokens do not count. 0 disables it, and it has no effect without an authorizer.",
   },
   "quorate.client.buffer.max.bytes": {
     byDefault: MEMORY.requestBufferBytes,
     min: 1024 * 1024,
     note: "`quorate start` and `quorate controller`: 100 MiB",
-    doc: "Memory of a controller for Kafka requests that are incomplete or unanswered. It is also the size of the largest request. A value above the default enlarges the [other shares](limits.md) for requests, responses and Raft in proportion, which the memory of an isolate on Cloudflare does not allow.",
+    doc: "Memory of a controller for Kafka requests that are incomplete or unanswered. It is also the size of the largest request. A value above the default raises the [other memory limits](limits.md) for requests, responses and Raft in proportion. Do not raise it on Cloudflare, where a controller has too little memory for that.",
   },
   "max.connections": {
     byDefault: CONNECTIONS.total,
     min: 1,
     note: "Kafka: no limit",
-    doc: "Kafka connections of clients and brokers to one controller. Those of voters do not count.",
+    doc: "Maximum number of Kafka connections of clients and brokers to one controller. Connections of other voters do not count.",
   },
   "max.connections.per.ip": {
     byDefault: 2_147_483_647,
     min: 0,
-    doc: "Kafka connections of one address to one controller, over TCP and WebSocket together. With 0, only the addresses in `max.connections.per.ip.overrides` can connect.",
+    doc: "Maximum number of Kafka connections from one IP address to one controller, over TCP and WebSocket together. With 0, only the addresses in `max.connections.per.ip.overrides` can connect.",
   },
   "max.connections.per.ip.overrides": {
     byDefault: null,
-    doc: "`<IP address>:<connections>`, separated by commas: other limits than `max.connections.per.ip` for single addresses. An entry with a host name other than `localhost` is refused if it raises the limit, and ignored otherwise.",
+    doc: "Exceptions to `max.connections.per.ip`, as `<IP address>:<connections>`, separated by commas. An entry with a host name other than `localhost` is refused if it raises the limit, and ignored otherwise.",
   },
   "quorate.delegation.max.tokens": {
     byDefault: 10_000,

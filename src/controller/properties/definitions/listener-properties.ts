@@ -18,7 +18,7 @@ export const NODE_PROPERTIES = {
   },
   "controller.listener.names": {
     byDefault: null,
-    doc: "Required: the names of all `listeners`. A controller calls the others on the first one, and accepts requests on all. A response has the endpoints of the listener of its request.",
+    doc: "Required: the names of all `listeners`. A controller accepts requests on all of them, and uses the first one to connect to other controllers.",
   },
   listeners: {
     byDefault: null,
@@ -26,7 +26,7 @@ export const NODE_PROPERTIES = {
   },
   "advertised.listeners": {
     byDefault: null,
-    doc: "Where the others reach this controller, if not at `listeners`. An empty host means the fully qualified name of the machine, and port 0 the port of the listener. If the first listener is on all interfaces, its default is the address in `controller.quorum.voters`. A voter of a dynamic quorum [moves](../operating/voters.md#change-an-address) to its advertised address; a static one announces it while it leads.",
+    doc: "The addresses at which brokers and other controllers reach this controller, if they differ from `listeners`. An empty host means the fully qualified name of the machine, and port 0 the port of the listener. If the first listener is on all interfaces, its default is the address in `controller.quorum.voters`. A voter of a dynamic quorum [moves](../operating/voters.md#change-an-address) to its advertised address; a static one announces it while it leads.",
   },
   "listener.security.protocol.map": {
     byDefault: null,
@@ -38,7 +38,7 @@ export const NODE_PROPERTIES = {
   },
   "log.dir": {
     byDefault: "/tmp/kafka-logs",
-    doc: "Applies without `log.dirs`.",
+    doc: "The data folder, if `log.dirs` is not set.",
   },
   "metadata.log.dir": {
     byDefault: null,
@@ -46,11 +46,11 @@ export const NODE_PROPERTIES = {
   },
   "controller.quorum.bootstrap.servers": {
     byDefault: null,
-    doc: "`<host>:<port>` of controllers of a dynamic quorum.",
+    doc: "The addresses at which this controller finds a dynamic quorum, as `<host>:<port>`, separated by commas.",
   },
   "controller.quorum.voters": {
     byDefault: null,
-    doc: "`<id>@<host>:<port>` of all voters of a static quorum. This property or `controller.quorum.bootstrap.servers` is required.",
+    doc: "All voters of a static quorum, as `<id>@<host>:<port>`, separated by commas. This property or `controller.quorum.bootstrap.servers` is required.",
   },
   "controller.quorum.auto.join.enable": {
     byDefault: false,
@@ -62,12 +62,12 @@ export const NODE_PROPERTIES = {
   },
   "quorate.http.listener": {
     byDefault: "http://127.0.0.1:8080",
-    doc: "The address of the HTTP API, the console and the metrics. Other hosts than `127.0.0.1`, `[::1]` and `localhost` [require access tokens](commands.md#quorate-format).",
+    doc: "The address of the HTTP API, the console and the metrics. Unless its host is `127.0.0.1`, `[::1]` or `localhost`, clients [need access tokens](commands.md#formatting-a-controller).",
   },
   "max.connection.creation.rate": {
     byDefault: 2_147_483_647,
     min: 1,
-    doc: "New connections per second on each controller listener. Further connections wait.",
+    doc: "Maximum number of new connections per second on each controller listener. Further connections wait.",
   },
   "connections.max.idle.ms": {
     byDefault: CONNECTIONS.idleTimeoutMs,
@@ -83,7 +83,7 @@ export const TLS_PROPERTIES = {
   },
   "ssl.keystore.location": {
     byDefault: null,
-    doc: "The file with the key and the chain of this controller.",
+    doc: "The file with the private key and the certificate chain of this controller.",
   },
   "ssl.keystore.password": {
     byDefault: null,
@@ -131,11 +131,11 @@ export const TLS_PROPERTIES = {
   },
   "ssl.enabled.protocols": {
     byDefault: "TLSv1.2,TLSv1.3",
-    doc: "Older versions may be listed, but stay disabled, as in current JVMs.",
+    doc: "The TLS versions to accept. Versions before 1.2 may be listed, but stay disabled, as in current JVMs.",
   },
   "ssl.cipher.suites": {
     byDefault: null,
-    doc: "Java's names of suites with AES (GCM or CBC) or ChaCha20. Others are left out, with a warning. A version of TLS without a suite in the list is disabled. Without the property, Node's suites apply.",
+    doc: "The cipher suites to accept, by their Java names. Suites with AES (GCM or CBC) or ChaCha20 are supported, and others are ignored with a warning. A TLS version is disabled if the list has no suite for it. By default, Node's suites apply.",
   },
 } as const satisfies Definitions;
 
@@ -150,7 +150,7 @@ export const SASL_LISTENER_PROPERTIES = {
   },
   "connection.failed.authentication.delay.ms": {
     byDefault: 100,
-    doc: "The pause before a client learns of a failure; 10 s at most.",
+    doc: "Delay of the response to a failed login, which slows down guessing. At most 10 s.",
   },
 } as const satisfies Definitions;
 

@@ -11,23 +11,23 @@ export const CLUSTER_PROPERTIES = {
   "quorate.broker.disconnect.grace.ms": {
     byDefault: 500,
     min: 0,
-    doc: "Time after which a broker that has closed its connections, and has opened no new one, is [fenced early](../operating/broker-failures.md#a-crashed-broker). With 0 it keeps its session, as in Kafka.",
+    doc: "How long the controller waits for a broker to reconnect after the broker has closed all its connections. A broker that does not reconnect has probably crashed, and is [fenced early](../operating/broker-failures.md#a-crashed-broker). With 0, it is fenced only when its session expires, as in Kafka.",
   },
   "quorate.broker.silence.hold.ms": {
     byDefault: 0,
     min: 0,
-    note: "on Cloudflare: `900000`",
-    doc: "How long brokers stay unfenced beyond their sessions when [all of them have fallen silent together](../operating/broker-failures.md#all-brokers-silent). With 0 they are fenced as in Kafka.",
+    note: "On Cloudflare: `900000` (15 min)",
+    doc: "How long the controller postpones fencing when [all brokers stop sending heartbeats together](../operating/broker-failures.md#all-brokers-silent), which usually means that the network has failed. With 0, they are fenced when their sessions expire, as in Kafka.",
   },
   "num.partitions": {
     byDefault: 1,
     min: 1,
-    doc: "The number of partitions that -1 stands for in CreateTopics.",
+    doc: "The number of partitions of a new topic, if the request does not specify one.",
   },
   "default.replication.factor": {
     byDefault: 1,
     min: Number.NEGATIVE_INFINITY,
-    doc: "The replication factor that -1 stands for in CreateTopics. With 0 or less, such requests fail.",
+    doc: "The replication factor of a new topic, if the request does not specify one. With 0 or less, such requests fail.",
   },
   "delete.topic.enable": {
     byDefault: true,
@@ -44,18 +44,18 @@ export const CLUSTER_PROPERTIES = {
   "leader.imbalance.check.interval.seconds": {
     byDefault: 300,
     min: 1,
-    doc: "Interval of the check of `auto.leader.rebalance.enable`.",
+    doc: "How often the controller returns leadership to preferred replicas, if `auto.leader.rebalance.enable` is set.",
   },
   "unclean.leader.election.interval.ms": {
     byDefault: 300_000,
     min: 1,
-    doc: "Interval of the check for leaderless partitions whose topic allows unclean elections.",
+    doc: "How often the controller tries an unclean election for offline partitions whose topic allows it.",
   },
   "metadata.max.idle.interval.ms": {
     byDefault: 0,
     min: 0,
     note: "Kafka: `500`",
-    doc: "Interval at which an idle controller writes a NoOpRecord. 0 disables it: brokers learn of every commit at once.",
+    doc: "Interval at which an idle controller writes a NoOpRecord. 0 disables these records. Quorate does not need them, because it tells brokers of every commit immediately.",
   },
   "remote.log.storage.system.enable": {
     byDefault: false,
@@ -63,7 +63,7 @@ export const CLUSTER_PROPERTIES = {
   },
   "quorate.broker.truncation.enable": {
     byDefault: false,
-    doc: "Whether [a broker that is ahead](../operating/snapshots.md#brokers) of the quorum is told to truncate its metadata, as in Kafka.",
+    doc: "Whether [a broker with newer metadata than the quorum](../operating/snapshots.md#brokers), for example after a restore, is told to discard that metadata, as in Kafka. By default the broker keeps it, because it may be the only copy.",
   },
 } as const satisfies Definitions;
 
@@ -76,31 +76,31 @@ export const SNAPSHOT_PROPERTIES = {
   "metadata.log.max.snapshot.interval.ms": {
     byDefault: 3_600_000,
     min: 0,
-    doc: "The first change after this time causes a snapshot; `0` for never.",
+    doc: "Time after a snapshot from which the next change causes a new one. `0` disables snapshots by time.",
   },
   "metadata.max.retention.bytes": {
     byDefault: 104_857_600,
     min: Number.NEGATIVE_INFINITY,
-    doc: "Limit for the log and all snapshots together; `-1` for none.",
+    doc: "Maximum total size of the log and the snapshots, beyond which the oldest are deleted. `-1` means no limit.",
   },
   "metadata.max.retention.ms": {
     byDefault: 604_800_000,
     min: Number.NEGATIVE_INFINITY,
-    doc: "Limit for the age of the last record in the oldest snapshot, or else of the first record of the log; `-1` for none.",
+    doc: "Age after which old snapshots and old parts of the log are deleted. A snapshot has the age of its last record. `-1` means no limit.",
   },
   "quorate.history.records": {
     byDefault: 250_000,
     min: Number.NEGATIVE_INFINITY,
-    doc: "Reads with `at_offset` reach at least this many records back, unless these have changed more than 1 GiB of rows, or deleted more than about 15,000 ACLs, quotas, SCRAM credentials or broker configs; `-1` for no limit.",
+    doc: "How many records back the controller keeps earlier states of the metadata, for reads with `at_offset`. It keeps fewer if those records have changed more than 1 GiB of data, or deleted more than about 15,000 ACLs, quotas, SCRAM credentials or broker configs. `-1` means no limit.",
   },
   "quorate.cleaning.interval.ms": {
     byDefault: 60_000,
     min: 10,
-    doc: "Time between two checks of the limits on retention and history.",
+    doc: "How often the controller deletes the log, snapshots and history that exceed the limits above.",
   },
   "quorate.verify.interval.ms": {
     byDefault: 86_400_000,
     min: 0,
-    doc: "Time between two [scrubs and comparisons of the state](../operating/faults.md#verify-the-stored-data); `0` switches off these and the one after a start.",
+    doc: "How often the controllers [check their storage and compare their metadata](../operating/faults.md#verify-the-stored-data). `0` disables these checks, including the one after a start.",
   },
 } as const satisfies Definitions;
