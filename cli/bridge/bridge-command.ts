@@ -21,7 +21,7 @@ const TIMEOUT_MS = 10_000;
 const RETRY_MS = 2000;
 /** The port is part of the cluster, so another one would not help. */
 const PORT_ADVICE =
-  "Brokers of this cluster connect to it. If the cluster or another bridge to it runs on this machine, they need no further bridge; otherwise stop that process. Two clusters with bridges on one machine need values of --kafka-port that are at least 9 apart.";
+  "The bridge needs this port for the brokers of this cluster. If the cluster itself or another bridge to it already listens there, you need no further bridge. Otherwise stop the process that uses the port. Two clusters with bridges on one machine need values of --kafka-port that are at least 9 apart.";
 
 export function defineBridgeCommand(command: Command): Command {
   return withClusterOption(withTokenOptions(command))

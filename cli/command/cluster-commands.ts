@@ -96,7 +96,7 @@ function clientOf({ url }: Options): QuorateClient {
   const token = deploymentTokenFor(url);
   if (token !== undefined) return new QuorateClient({ url, token });
   throw new CommandError(
-    `No token of the deployment. Export BOOTSTRAP_TOKEN, or run this command in the folder of ${DEPLOYMENT_TOKEN_FILE} or .dev.vars.`,
+    `This command needs the bootstrap token of the deployment. Export BOOTSTRAP_TOKEN, or run this command in the folder of ${DEPLOYMENT_TOKEN_FILE} or .dev.vars.`,
     ExitStatus.DENIED,
   );
 }

@@ -105,7 +105,7 @@ export async function explainVoters(
     });
   const lines = [
     newest === undefined
-      ? "The voters are those of controller.quorum.voters. The log has none."
+      ? "This quorum is static: its voters are set in controller.quorum.voters, so the log has no history of them."
       : `Voters: ${idSet(newest.voter_ids)}.`,
     ...(at === undefined ? await joiningLines(client) : []),
     ...(rows.length === 0 ? [] : ["", ...tableLines(["OFFSET", "TIME", "CHANGE"], rows)]),

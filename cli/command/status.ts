@@ -108,7 +108,7 @@ function statusWithoutLeader(members: KafkaQuorumMemberList): Status {
 
 async function statusWithoutMembers(client: QuorateClient): Promise<Status> {
   const faults = faultsOfMetrics((await client.gateway.metrics()).value).map(faultSentence);
-  const summary = "No active controller. No controller with a complete state responds.";
+  const summary = "No active controller. Every controller is unreachable, or has not loaded its metadata yet.";
   const lines = [summary, ...paragraph(faults)];
   return { health: "unavailable", problems: [summary, ...faults], lines };
 }

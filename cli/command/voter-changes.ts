@@ -118,7 +118,7 @@ export class VoterChanges {
     const voter = voterOf(quorum, id);
     const otherId = `\`quorate voter replace ${id} <new id>\``;
     if (placement?.region !== undefined)
-      throw new Error(`An object cannot move to another region. Run ${otherId} with --region.`);
+      throw new Error(`A controller cannot keep its id when it moves to another region. Run ${otherId} with --region.`);
     if (voter === undefined) {
       // An interrupted command has left the registration.
       const registered = await this.#client.controllers.list().all();
@@ -151,7 +151,7 @@ export class VoterChanges {
       const observer = observersAmong(now, [id]).find(fetches);
       if (observer !== undefined) return catchUpOf(observer, now);
       return {
-        reason: `Controller ${id} does not fetch with a new directory.`,
+        reason: `Controller ${id} has not contacted the leader with a newly formatted directory.`,
         advice: startAdvice(now),
       };
     });

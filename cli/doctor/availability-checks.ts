@@ -38,7 +38,7 @@ export function checkLocations(facts: MeasuredFacts): Outcome {
     return { observed: "all on one machine", findings: [warning(message)] };
   }
   const { hosts } = facts.quorum;
-  if (hosts.size === 0) return notChecked("Only an active controller lists the addresses.");
+  if (hosts.size === 0) return notChecked("The addresses of the voters are unknown, because there is no active controller.");
   const placement = [...hosts].map(
     ([id, name]) => [id, isLoopbackName(name) ? "localhost" : name.toLowerCase()] as const,
   );
@@ -65,7 +65,7 @@ function checkDataCentres({ diagnostics }: MeasuredFacts): Outcome {
 function sharedPlaces(placement: Placement, voterCount: number, remedy: string): Finding[] {
   if (voterCount <= 2) {
     const size = voterCount === 1 ? "one voter" : "two voters";
-    const message = `A quorum of ${size} stops when one voter does. For three, run \`quorate voter add <id>\`.`;
+    const message = `A quorum of ${size} stops if one voter fails. To grow it to three voters, run \`quorate voter add <id>\`.`;
     return [warning(message)];
   }
   return groupsOf(placement)

@@ -65,7 +65,7 @@ export async function collectFacts(gateway: Gateway, sources: Sources): Promise<
     partitions:
       quorum.stall === null
         ? await readPartitions(client).catch(missingOf)
-        : new Missing("Only an active controller knows the current partitions."),
+        : new Missing("The partitions cannot be checked, because there is no active controller."),
     certificates: {
       found: certificates.flatMap(({ found }) => found),
       controllerIds: certificates.flatMap(({ controllerIds }) => controllerIds),
@@ -168,7 +168,7 @@ async function readCertificates(
   );
   // The metrics of the gateway itself, to which the certificates belong, are absent until a controller has checked the token.
   const isComplete = metrics.includes("quorate_controller_uptime_seconds{");
-  if (!isComplete) found.push(new Missing(`${url} shows no certificates without a leader.`));
+  if (!isComplete) found.push(new Missing(`The certificates at ${url} cannot be read, because there is no active controller.`));
   if (url.startsWith("https:")) found.push(await readServerCertificate(new URL(url)));
   return { found, controllerIds: id === null ? [] : [id] };
 }

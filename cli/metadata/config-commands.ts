@@ -139,7 +139,7 @@ async function setConfigs(
   const { file, dryRun } = options;
   const inFile = file === undefined ? [] : parseProperties(readFileSync(file, "utf8"));
   const configs = new Map([...inFile, ...Object.entries(given ?? {})]);
-  if (configs.size === 0) throw usageError("Name a config: name=value, or --file <path>.");
+  if (configs.size === 0) throw usageError("Pass at least one config as name=value, or a file with --file <path>.");
   const data = [...configs].map(([name, value]) => ({ name, value }));
   return alterConfigs(client, data, dryRun ? "Would set" : "Set", options);
 }

@@ -95,7 +95,7 @@ async function okToStop(
 ): Promise<Output> {
   const { rack, allowUnavoidable } = options;
   if ((ids.length === 0) === (rack === undefined))
-    throw usageError("Name either the ids of brokers, or a rack with --rack.");
+    throw usageError("Pass either broker ids or --rack, but not both.");
   const query = { brokers: rack === undefined ? ids : undefined, rack, allowUnavoidable };
   const startedMs = performance.now();
   return runAttempts(options, [() => checkSince(client, query, startedMs)]);

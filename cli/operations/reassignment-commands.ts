@@ -125,7 +125,7 @@ async function cancel(
     );
   }
   if (partition === undefined)
-    throw usageError("Name a topic and a partition, or neither to cancel the operation.");
+    throw usageError("Pass both a topic and a partition to cancel one reassignment, or neither to cancel the running operation.");
   await client.reassignments.cancel(topic, partition);
   const fields = { topic_name: topic, partition_id: partition };
   return changeOutput(`Cancelled the reassignment of ${topic}/${partition}.`, fields);

@@ -33,7 +33,7 @@ export async function waitForOperation(
     const current = await poll(client);
     if (current?.operation_id !== started.operation_id)
       throw new Error(
-        `Another operation has followed the ${operationTitle(started)}, so its result is unknown. Print its plan again to see what remains.`,
+        `The result of the ${operationTitle(started)} is unknown, because another operation has started since. Repeat the command without --execute to see what remains.`,
       );
     operation = current;
   }

@@ -86,12 +86,12 @@ async function runRecover(
 ): Promise<void> {
   if (config === undefined && !["data", "output", "url"].some((name) => name in options)) {
     throw usageError(
-      "Name the target: --config <file> for one controller on its machine, --output <folder> for all of them, --data <folder> for `quorate start`, or --url <gateway> for a new deployment.",
+      "Choose where to write the new quorum: --config <file> for one controller on its machine, --output <folder> for all of them, --data <folder> for `quorate start`, or --url <gateway> for a new deployment.",
     );
   }
   if ("url" in options && paths.length === 0) {
     throw usageError(
-      "--url names a new, empty deployment. Name the former one as a source: quorate recover <former URL> --url <new URL>",
+      "--url must be a new, empty deployment. Pass the former deployment as a source: quorate recover <former URL> --url <new URL>",
     );
   }
   const clientOf = (url: string, clusterId?: string) =>

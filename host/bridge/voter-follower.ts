@@ -80,7 +80,7 @@ export class VoterFollower {
         `controller ${id}: ${LOOPBACK}:${port} -> ${url}`,
         ...(host === LOOPBACK || host === "localhost"
           ? []
-          : [`Warning: brokers connect to ${host}:${port}, which must lead here.`]),
+          : [`Warning: brokers connect to ${host}:${port}. Make sure that this address reaches this bridge.`]),
       ]),
       ...failures.map(
         ({ port, error }) =>

@@ -100,7 +100,7 @@ export async function start(
     const data = realpathSync(options.data);
     const { kafkaPort, endpoints } = await prepare(data, options);
     const isRequired = isAuthenticationRequired(localProperties(options.properties));
-    if (options.demo && isRequired) throw new Error("--demo needs authentication to be off.");
+    if (options.demo && isRequired) throw new Error("--demo does not work with access tokens. Omit --demo, or set quorate.http.authentication.required=false.");
     const bootstrap = isRequired ? openBootstrapToken(data) : null;
     const hostOptions = {
       ...options,
@@ -200,7 +200,7 @@ function checkLayout(data: string, processes: boolean): void {
   const [single, launched] = [singleFolder(data), processesFolder(data)];
   if (existsSync(processes ? single : launched)) {
     throw new Error(
-      `The cluster in ${data} runs only ${processes ? "without" : "with"} --processes. For a new cluster, use --data for another folder.`,
+      `The cluster in ${data} was created ${processes ? "without" : "with"} --processes, and must be started the same way. For a new cluster, use --data for another folder.`,
     );
   }
   if (readCreatedPort(data) !== null && ![single, launched].some(existsSync))
@@ -220,6 +220,6 @@ function chooseIds(data: string, { controllerIds, demo }: StartOptions): readonl
     );
   }
   const taken = demo ? ids.find((id) => DEMO_RACKS.has(id)) : undefined;
-  if (taken !== undefined) throw new Error(`A broker of --demo has the node id ${taken}.`);
+  if (taken !== undefined) throw new Error(`A broker of --demo has the node id ${taken}. Choose other --controller-ids.`);
   return ids;
 }

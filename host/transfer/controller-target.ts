@@ -58,7 +58,7 @@ export async function completeController(directory: string): Promise<void> {
     if (!isHostRunning(directory)) return await completeWhileStopped(directory);
     if (polls === MAX_HOST_POLLS) {
       throw new Error(
-        `The controller in ${directory} does not take its new data. Stop it, and repeat the command.`,
+        `The controller in ${directory} is running, but has not switched to the recovered data. Stop it, and repeat the command.`,
       );
     }
     await wait(POLL_MS);

@@ -46,7 +46,7 @@ export async function readRemains(remains: Remains, workspace: Workspace): Promi
     if (isUrl(path)) found.push(await readGateway(path, remains, workspace));
     else if (/^[\w.-]+:\d+$/.test(path) && !existsSync(path))
       throw new Error(
-        `${path} is no path. Name a running controller by the URL of its HTTP listener.`,
+        `${path} is not a file or directory. For a running controller, pass the URL of its HTTP listener, including http:// or https://.`,
       );
     else if (!isSame(path, replaced))
       found.push(unlessDamaged(path, () => readCopies(path, workspace)));
@@ -57,11 +57,11 @@ export async function readRemains(remains: Remains, workspace: Workspace): Promi
     await requireLostMajority([], file);
     const place = replaced === null ? [] : [`${replaced} has no log.`];
     const advice =
-      "Name the directories of controllers or brokers, the URL of a controller, or a backup.";
+      "Pass every surviving source as an argument: directories of controllers or brokers, URLs of running controllers, and backups.";
     throw new Error([...errors, ...place, advice].join(" "));
   }
   const candidates = all.filter(({ path }) => use === undefined || isSame(path, use));
-  if (candidates.length === 0) throw new Error(`Invalid --use: ${use} is no source with a log.`);
+  if (candidates.length === 0) throw new Error(`Invalid --use: ${use} is not one of the sources, or has no metadata log.`);
   const isOwnRunning = file !== null && isHostRunning(file.metadataDirectory);
   const runningIds = all.flatMap(({ isRunning, node }) => (isRunning && node?.id) ?? []);
   const recovery: Recovery = {

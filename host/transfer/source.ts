@@ -132,7 +132,7 @@ export async function selectSource(
   const other = all.find((copy) => copy.clusterId !== clusterId);
   if (other !== undefined) {
     throw new Error(
-      `${other.path} belongs to cluster ${other.clusterId}, not to ${clusterId}. Name the copies of one cluster.`,
+      `${other.path} belongs to cluster ${other.clusterId}, not to ${clusterId}. All sources must belong to the same cluster.`,
     );
   }
   const highestEpoch = Math.max(...all.map((copy) => copy.highestEpoch));
@@ -263,11 +263,11 @@ export function readCopies(path: string, workspace: Workspace): MetadataCopy[] {
     : readBackupFile(path);
   if (copy !== null) return [copy];
   if (existsSync(join(path, FOLLOWER_FILE)))
-    throw new Error(`${path} is the folder of a follower. Start it, and name its URL instead.`);
+    throw new Error(`${path} is the folder of a follower. Start quorate follow, and pass its URL instead.`);
   const { copies, errors } = readDataFolder(path, workspace);
   if (copies.length > 0) return copies.map((one) => ({ ...one, notes: errors }));
   throw new Error(
     errors[0] ??
-      `${path} has neither ${METADATA_FOLDER} nor the data of a Quorate cluster. Name the directory of each node.`,
+      `${path} has neither ${METADATA_FOLDER} nor the data of a Quorate cluster. Pass the log directory of each node as a separate argument.`,
   );
 }

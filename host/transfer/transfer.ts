@@ -51,7 +51,7 @@ export async function transfer(
       );
     await (file === null ? completeFolder(replaced) : completeController(replaced));
     print(
-      `Completed the interrupted replacement of ${replaced}. Start it, unless it runs. The token of that command is lost: if you have no other one, stop the quorum and repeat the command.`,
+      `Completed the interrupted replacement of ${replaced}. Start it if it is not running. The access token that the interrupted command created is lost. If you have no other token, stop the quorum and repeat the command.`,
     );
     return null;
   }
@@ -70,7 +70,7 @@ export async function transfer(
     requireOwnIds(source, target, "client" in options);
     const open = risks.map(({ name }) => name).filter((name) => !accept.includes(name));
     if (open.length > 0) {
-      throw new Error(`Nothing was changed. Remove the risks, or use --accept ${open.join()}`);
+      throw new Error(`Nothing was changed. Resolve the risks above, or continue despite them with --accept ${open.join()}`);
     }
     const result = execute ? await target.write() : null;
     print(result?.message ?? "This was a dry run. Repeat the command with --execute.");
@@ -124,7 +124,7 @@ function describeTarget(source: Source, { description, controllers }: Target): s
   ];
   if (!controllers.every((one) => former.includes(addressOf(one)))) {
     lines.push(
-      `Note: The former addresses were ${former.join()}. Forward them, or change controller.quorum.bootstrap.servers and restart the brokers.`,
+      `Note: The former addresses were ${former.join()}. Brokers still connect there. Forward those addresses to the new controllers, or change controller.quorum.bootstrap.servers and restart the brokers.`,
     );
   }
   if (source.hasAcls)

@@ -44,7 +44,7 @@ test("the page shows the progress of joining nodes, the change of the voters, an
   await expect
     .poll(joiningTexts)
     .toEqual([
-      "Controller 3 has caught up, and is no voter.",
+      "Controller 3 has caught up, but is not a voter yet.",
       expect.stringMatching(/^Node 4 is catching up: offset 3 of \d+ \(\d+ %\)\.$/),
     ]);
   await expectAccessible(page, "joining");

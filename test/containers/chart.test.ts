@@ -316,7 +316,7 @@ test("other first voters are refused, and an additional replica is ready once it
   await upgrade("additionalReplicas=1");
   await expect
     .poll(() => kubectl("exec", "quorate-3003", "--", "quorate-health", "alive"), PATIENT)
-    .toContain("is no voter");
+    .toContain("is not a voter");
   await expect.poll(() => quorate("voter", "add", "3003"), PATIENT).toContain("3003");
   await expectReady(...PODS, "quorate-3003");
   await expect.poll(() => quorate("voter", "remove", "3003"), PATIENT).toContain("3003");
@@ -388,7 +388,7 @@ test("the recovered voter has another directory id, so after the loss of its vol
   await kubectl("delete", "persistentvolumeclaim", "data-quorate-3000", "--wait=false");
   await kubectl("delete", "pod", "quorate-3000");
   const health = () => kubectl("exec", "quorate-3000", "--", "quorate-health", "alive");
-  await expect.poll(health, PATIENT).toContain("is no voter");
+  await expect.poll(health, PATIENT).toContain("is not a voter");
   await expect.poll(() => quorate("voter", "replace", "3000", "3000"), PATIENT).toContain("3000");
   await expectReady(...PODS);
 });

@@ -62,7 +62,7 @@ export function decideChange(
     case "register":
       return hasSettings(record, change.settings)
         ? record
-        : conflict(`Cluster ${name} exists with other settings.`);
+        : conflict(`Cluster ${name} exists with other settings. Choose another name, or repeat the original settings.`);
     case "update": {
       const { properties = record.properties, expiresInMs } = change.settings;
       const dueMs = expiresInMs === undefined ? record.dueMs : dueOf(expiresInMs, nowMs);
@@ -110,7 +110,7 @@ function withController(record: ClusterRecord, id: number, requestedMs: number):
   if (controllerIds.includes(id) || addedIds.includes(id)) return joining;
   if (addedIds.length < MAX_ADDED_IDS) return { ...joining, addedIds: [...addedIds, id] };
   return invalid(
-    `The cluster has had ${MAX_ADDED_IDS} added controller ids. Use one of them again`,
+    `A cluster can use at most ${MAX_ADDED_IDS} controller ids besides its first ones. Reuse the id of a removed controller`,
   );
 }
 
@@ -122,7 +122,7 @@ function newRecord(settings: ClusterSettings, { env, name, nowMs, newKey }: Chan
   const size = settings.size ?? (settings.controllerIds ?? defaultIds).length;
   const nextIds = Array.from({ length: size }, (_, index) => Math.max(...defaultIds) + 1 + index);
   const controllerIds = settings.controllerIds ?? [...defaultIds, ...nextIds].slice(0, size);
-  if (controllerIds.length !== size) return invalid(`The size ${size} needs as many controllers`);
+  if (controllerIds.length !== size) return invalid(`The size is ${size}, but ${controllerIds.length} controller ids are given`);
   // The default regions may be outside of a jurisdiction.
   const hints = settings.regions ?? (jurisdiction === null ? locationsOf(env) : []);
   const record: ClusterRecord = {

@@ -148,7 +148,7 @@ async function sendWithoutPartition(
   if (range === undefined || connection.versionsOf(APIS.vote.key) === undefined) {
     throw new PeerFailure(
       "wrong-node",
-      "a Kafka node that is no controller answers at this address",
+      "a Kafka node that is not a controller answers at this address",
     );
   }
   const version = Math.min(range.maxVersion, APIS[api].request.maxVersion);

@@ -71,7 +71,7 @@ function checkRelease(apiKeys: readonly ApiVersionRange[]): void {
   const rangeOf = (key: number) => apiKeys.find(({ apiKey }) => apiKey === key);
   if (rangeOf(APIS.fetchSnapshot.key) === undefined)
     throw new CheckError(
-      "it is no controller. Use the port of the listener in controller.listener.names",
+      "it is not a controller. Use the port of the listener in controller.listener.names",
     );
   if ((rangeOf(APIS.fetch.key)?.maxVersion ?? 0) < FETCH_VERSION)
     throw new OldReleaseError("its release is older than Kafka 3.9. Upgrade the controllers first");

@@ -134,7 +134,7 @@ async function createDataFolder(data: string): Promise<void> {
   const isForeign = (name: string): boolean =>
     !name.startsWith(FOLLOWER_FILE) && ![LOCK_FILE, "lost+found"].includes(name);
   if (readdirSync(data).some(isForeign))
-    throw new Error(`${data} is not empty, and belongs to no follower. ${OTHER_FOLDER}`);
+    throw new Error(`${data} is not empty, and was not created by quorate follow. ${OTHER_FOLDER}`);
   await whileLocked(data, OTHER_FOLDER, () => {
     if (!existsSync(path)) writeDurableFile(path, "{}");
   });

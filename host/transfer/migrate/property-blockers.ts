@@ -66,7 +66,7 @@ export function checkProperties(given: Properties): CheckedProperties {
 function asController(properties: Map<string, string>): Map<string, string> {
   if (!listItems(properties.get("process.roles") ?? "").includes("controller"))
     throw new Error(
-      "process.roles has no controller. Name the properties of the controllers only.",
+      "process.roles does not include controller. Pass only the properties files of controllers.",
     );
   const names = controllerListenerNames(properties);
   const isOfController = (listener: string) =>

@@ -46,7 +46,7 @@ function conclusion(result: Result): string {
     return `All controllers are intact, and their states are equal at offset ${(endOffset ?? 0) - 1}.`;
   }
   if (count("equal", "repaired") <= controllers.length / 2) {
-    return "No majority of the controllers is known to be intact and equal. See docs/operating/faults.md#verify-the-stored-data.";
+    return "Could not confirm that a majority of the controllers is intact and has the same metadata. See docs/operating/faults.md#verify-the-stored-data.";
   }
   if (count("damaged", "differs") > 0) {
     return isRunning

@@ -10,7 +10,7 @@ const BROKER_ACTIONS = {
     "closed its connections and left the partitions that others can lead",
     "warning",
   ],
-  "hold-ended": ["went silent with all others and was fenced after the hold", "warning"],
+  "hold-ended": ["went silent with all other brokers and was fenced after a delay", "warning"],
   "fencing-requested": ["was fenced at its own request", "info"],
   fenced: ["was fenced", "warning"],
   "shut-down": ["shut down and was fenced", "info"],

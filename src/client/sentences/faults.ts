@@ -112,8 +112,8 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
 const EMPTY_VOTER = "controller-empty";
 
 const UNKNOWN: FaultText = {
-  cause: "This build does not know the fault.",
-  remedy: "See docs/operating/faults.md of the controller's build.",
+  cause: "This version of Quorate does not know the fault.",
+  remedy: "See docs/operating/faults.md of the version that the controller runs.",
 };
 
 /** A current fault of a controller. */

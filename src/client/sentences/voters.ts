@@ -49,7 +49,7 @@ export function joiningNodes(
     const name = `${isController(replica) ? "Controller" : "Node"} ${id}${disk}`;
     const offset = Math.max(replica.log_end_offset, 0);
     if (offset >= highWatermark || caughtUpMs >= sinceMs)
-      return { replica, percent: null, text: `${name} has caught up, and is no voter.` };
+      return { replica, percent: null, text: `${name} has caught up, but is not a voter yet.` };
     const percent = Math.floor((100 * offset) / highWatermark);
     const text = `${name} is catching up: offset ${grouped(offset)} of ${grouped(highWatermark)} (${percent} %).`;
     return { replica, percent, text };

@@ -54,7 +54,7 @@ export function decideRejoin(
     .flatMap((voter) => [own, ...round.losses].find((one) => isReplicaOf(voter, one)) ?? []);
   const source = longestIntact(open);
   if (source === undefined) return wait("no voter has reported an intact log");
-  if (!isVoter(own)) return wait("this controller is no voter, and needs a leader");
+  if (!isVoter(own)) return wait("this controller is not a voter, and needs a leader");
   const all = [...open, ...recovering];
   const survey = {
     own,

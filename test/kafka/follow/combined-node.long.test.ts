@@ -193,7 +193,7 @@ test("the port of the broker is refused with the remedy", () => {
   expect(quorate(["follow", ...args])).toMatchObject({
     status: 1,
     stderr: expect.stringContaining(
-      "it is no controller. Use the port of the listener in controller.listener.names.",
+      "it is not a controller. Use the port of the listener in controller.listener.names.",
     ),
   });
 });
@@ -300,7 +300,7 @@ test("the backup of a follower can be restored, and Apache continues from its ex
   expect(follower.run("backup", backup).status).toBe(0);
   await Promise.all([follower.stop(), node.kill()]);
   expect(quorate(["migrate", "import", follower.directory]).stderr).toContain(
-    "name its URL instead",
+    "pass its URL instead",
   );
   const address = `127.0.0.1:${ports[0]}`;
   const options = ["--controllers", `3000@${address}`, "--broker", node.dataFolder, "--execute"];

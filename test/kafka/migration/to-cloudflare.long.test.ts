@@ -202,7 +202,7 @@ test("the copy of a follower that has missed a topic is refused, and Apache's co
   const { status, stderr } = await operator.run(commandsOf(6)[0]!);
   expect(stderr).toMatch(/^Risk brokers-ahead: Brokers .* have applied up to/m);
   expect(stderr).toContain(
-    "Nothing was changed. Remove the risks, or use --accept brokers-ahead\n",
+    "Nothing was changed. Resolve the risks above, or continue despite them with --accept brokers-ahead\n",
   );
   expect(status).toBe(1);
   expect(await deployment.owner.registry.list().all()).toEqual([]);

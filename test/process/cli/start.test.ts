@@ -94,12 +94,12 @@ test("quorate start names a port that is in use and what to do", async () => {
 
 test("quorate start --processes refuses the folder of a quorum in one process", async () => {
   await expect(start({ ...options, processes: true }, print)).rejects.toThrow(
-    "runs only without --processes.",
+    "was created without --processes, and must be started the same way.",
   );
 });
 
 test.each([
-  ["processes/controller-1", "runs only with --processes."],
+  ["processes/controller-1", "was created with --processes, and must be started the same way."],
   ["processes/controller-1/storage", "was written by an unreleased build."],
 ])("quorate start refuses a data folder with %s", async (entry, message) => {
   const other = testFolder();

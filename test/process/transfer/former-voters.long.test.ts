@@ -83,7 +83,7 @@ test.each([
       await expectStatus(
         second,
         "unavailable",
-        new RegExp(`^Controller ${id} is no candidate: quorum-replaced`),
+        new RegExp(`^Controller ${id} does not stand for election: quorum-replaced`),
       );
     await Promise.all([second.stop(), third.stop()]);
     expect(await leadership(first)).toEqual({ ...recovered, observers: [] });

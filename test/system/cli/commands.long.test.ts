@@ -353,7 +353,7 @@ test("quorate cluster create needs the token of the deployment, and prints that 
     session({ QUORATE_URL: url, BOOTSTRAP_TOKEN }).run("cluster create --cluster-id id");
   expect(await create("wrong")).toMatchObject({
     status: 77,
-    stderr: expect.stringContaining("The command sends BOOTSTRAP_TOKEN"),
+    stderr: expect.stringContaining("Check the variable BOOTSTRAP_TOKEN"),
   });
   expect(await create(DEPLOYMENT_TOKEN)).toMatchObject({
     status: 0,

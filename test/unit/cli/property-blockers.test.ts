@@ -40,7 +40,7 @@ test("all blockers of a file are reported together", () => {
 
 test("the file of a broker is reported", () => {
   expect(blockersOf({ "process.roles": "broker" })).toEqual([
-    "process.roles has no controller. Name the properties of the controllers only.",
+    "process.roles does not include controller. Pass only the properties files of controllers.",
   ]);
 });
 

@@ -156,7 +156,7 @@ test("no cluster is created or restored over controllers that have all lost thei
     readProgress({ directory: gateway, timers: realTimers }, "id"),
   ).rejects.toMatchObject(refusal);
   expect((await readStatus(client)).lines).toEqual([
-    "No active controller. No controller with a complete state responds.",
+    "No active controller. Every controller is unreachable, or has not loaded its metadata yet.",
     "",
     ...gateway.ids().flatMap((controllerId) => {
       const names = [LOST.name, "repair-blocked"];
@@ -194,9 +194,9 @@ test("the status without a leader names why a voter is no candidate, until that 
   expect(await status()).toEqual(["healthy"]);
   for (const id of [leader, first, second]) gateway.kill(id);
   gateway.revive(first);
-  const reasons = async () => (await status()).filter((line) => line.includes("no candidate"));
+  const reasons = async () => (await status()).filter((line) => line.includes("does not stand for election"));
   expect(await reasons()).toEqual([
-    `Controller ${first} is no candidate: start-wait. It does not vote until all voters have reported their logs, or quorate.start.wait.ms has passed.`,
+    `Controller ${first} does not stand for election: start-wait. It does not vote until all voters have reported their logs, or quorate.start.wait.ms has passed.`,
   ]);
   gateway.cluster.run(6000);
   expect(await reasons()).toEqual([]);

@@ -56,7 +56,7 @@ test("quorate why voters lists the changes with their requests, and the controll
   const { client, addedOffset } = await changedQuorum();
   expect(await why(client)).toMatchInlineSnapshot(`
     "Voters: 2, 3.
-    Controller 1 has caught up, and is no voter.
+    Controller 1 has caught up, but is not a voter yet.
 
     OFFSET  TIME                      CHANGE
     21      <time>  controller 1 was removed from the voters: the voters are now 2, 3
@@ -108,7 +108,7 @@ test("a static quorum has no voters in its log until the upgrade", async () => {
   const gateway = new LiveGateway(3, { ownFormat: (all, id) => ownFormat(all, id, "static") });
   const { client } = quorumOf(3, 3, gateway);
   expect(await why(client)).toBe(
-    "The voters are those of controller.quorum.voters. The log has none.",
+    "This quorum is static: its voters are set in controller.quorum.voters, so the log has no history of them.",
   );
   const admin = liveClient(gateway, { token: await gateway.makeToken("User:admin") }).client;
   await admin.features.update({ data: [{ feature_name: "kraft.version", level: 1 }] });
@@ -138,7 +138,7 @@ test("joining nodes are the observers that fetch and are no brokers, with their 
   const nodes = joiningNodes(quorum, { brokerIds: [11], controllerIds: [1, 2, 4, 5] });
   expect(nodes.map(({ text }) => text)).toEqual([
     "Controller 2 with a new directory is catching up: offset 4,999 of 5,000 (99 %).",
-    "Controller 4 has caught up, and is no voter.",
+    "Controller 4 has caught up, but is not a voter yet.",
     "Node 0 is catching up: offset 0 of 5,000 (0 %).",
   ]);
 });

@@ -146,7 +146,7 @@ function retryAfter(status: ErrorStatus): Readonly<Record<string, string>> {
 const DESCRIPTIONS: Partial<Record<ErrorName, string>> = {
   UNKNOWN_TOPIC_OR_PARTITION: "This server does not host this topic-partition.",
   BROKER_ID_NOT_REGISTERED: "No broker with this id is registered.",
-  STALE_BROKER_EPOCH: "Stale broker epoch: the broker registered again or was unregistered.",
+  STALE_BROKER_EPOCH: "Stale broker epoch: the broker registered again or was unregistered. Use the broker_epoch of its latest registration.",
   CONTROLLER_ID_NOT_REGISTERED: "No controller with this id is registered.",
   NO_REASSIGNMENT_IN_PROGRESS: "No partition reassignment is in progress.",
   CLUSTER_AUTHORIZATION_FAILED: "Request is not authorized",
@@ -166,7 +166,7 @@ const DESCRIPTIONS: Partial<Record<ErrorName, string>> = {
   INVALID_REGISTRATION:
     "Invalid registration: the feature metadata.version is missing, or a log directory is invalid.",
   UNSUPPORTED_VERSION:
-    "Unsupported version: a finalized feature level is outside the supported range of the request.",
+    "Unsupported version: the cluster uses a feature level that is outside the range in this request. GET features lists the levels in use.",
 };
 
 function describe(name: ErrorName): string {

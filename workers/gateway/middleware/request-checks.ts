@@ -29,7 +29,7 @@ export function refuseOnFollower(advice: string | undefined): Middleware {
     if (method !== "GET" && method !== "HEAD")
       throw new HttpError(405, 405, readOnlyMessage(advice), { Allow: "GET, HEAD" });
     const message =
-      "This operation needs Quorate's own voters. `quorate follow` has only a copy of the log.";
+      "This operation is not available with `quorate follow`, which has only a copy of the log. It needs a quorum of Quorate controllers.";
     throw new HttpError(501, 501, message);
   };
 }

@@ -70,7 +70,7 @@ export class HostedVoters {
       reply = await create();
     }
     if (reply.kind === "joining") return reply;
-    throw notPossibleYet(`Controller ${id} still has the storage of a former voter.`);
+    throw notPossibleYet(`Controller ${id} still has the storage of a former voter. Retry, or use another id.`);
   }
 
   /** The directory id of a voter; undefined for any other node. */
@@ -103,7 +103,7 @@ export class HostedVoters {
   async #delete(id: number, directoryId: Uuid | undefined): Promise<boolean> {
     const reply = await this.#send(id, this.#host.delete(id, directoryId));
     if (reply.kind === "deleted") return reply.hadStorage;
-    throw notPossibleYet(`A request has tried to add controller ${id} in the last 10 s.`);
+    throw notPossibleYet(`Controller ${id} cannot be deleted yet, because a request has tried to add it in the last 10 s. Retry later.`);
   }
 
   async #checkNew({ id, port }: NewController, quorum: QuorumDescription): Promise<void> {
@@ -113,7 +113,7 @@ export class HostedVoters {
       throw badRequest(`A quorum has at most ${MAX_CONTROLLERS} voters. Remove one first.`);
     if (port !== undefined) checkPort(port, quorum);
     const owner = endpoints.find((voter) => voter.port === port);
-    if (owner !== undefined) throw badRequest(`Controller ${owner.id} has the port ${port}.`);
+    if (owner !== undefined) throw badRequest(`Port ${port} is already used by controller ${owner.id}. Choose another port, or omit it.`);
   }
 
   async #documentFor(
@@ -139,7 +139,7 @@ export class HostedVoters {
     const reply = await withDeadline(this.#client.timers, HOST_TIMEOUT_MS, sent).catch(
       (error: Error) => {
         throw unavailable(
-          `Controller ${id} is no voter, but cannot be created or deleted: ${error.message}. Repeat the request.`,
+          `Controller ${id} is not a voter, but cannot be created or deleted: ${error.message}. Repeat the request.`,
         );
       },
     );
