@@ -25,7 +25,9 @@ const PORT_ADVICE =
 
 export function defineBridgeCommand(command: Command): Command {
   return withClusterOption(withTokenOptions(command))
-    .description("connect the brokers on this machine to controllers on Cloudflare, by forwarding local ports")
+    .description(
+      "connect the brokers on this machine to controllers on Cloudflare, by forwarding local ports",
+    )
     .addOption(urlOption().makeOptionMandatory())
     .action(runBridge);
 }

@@ -78,7 +78,11 @@ function addTokenCommands(program: Command): void {
   addClientCommand(token, "list", "list access tokens, without their secrets").action(
     run(listTokens),
   );
-  addClientCommand(token, "rotate <token-id>", "replace the secret of an access token, and print the new token")
+  addClientCommand(
+    token,
+    "rotate <token-id>",
+    "replace the secret of an access token, and print the new token",
+  )
     .option(
       "--overlap <seconds>",
       "seconds the old secret stays valid (default: 0; required for a bridge)",

@@ -68,14 +68,22 @@ export function addClusterCommands(program: Command): void {
     const { value } = await clientOf(options).registry.get(name);
     show({ value, lines: JSON.stringify(value, null, 2).split("\n") });
   });
-  withSettings(add("update <name>", "change the expiry of a cluster, or replace all its properties, which restarts its controllers"))
+  withSettings(
+    add(
+      "update <name>",
+      "change the expiry of a cluster, or replace all its properties, which restarts its controllers",
+    ),
+  )
     .option("--no-expiry", "remove the expiry")
     .action(async (name: string, options: Options) => {
       const expires_in_seconds = options.expiry === false ? null : options.expiresIn;
       const change = { properties: options.property, expires_in_seconds };
       print([(await clientOf(options).registry.update(name, change)).value]);
     });
-  add("delete <name>", "stop a cluster, and remove its storage after a grace period (7 days by default)")
+  add(
+    "delete <name>",
+    "stop a cluster, and remove its storage after a grace period (7 days by default)",
+  )
     .option("--purge", "remove the storage now; this cannot be undone")
     .addOption(yesOption())
     .action(async (name: string, options: Options) => {
@@ -87,8 +95,8 @@ export function addClusterCommands(program: Command): void {
       if (value.state === "deleted")
         note(`Until the purge, \`quorate cluster undelete ${name}\` brings it back.`);
     });
-  add("undelete <name>", "restore a deleted cluster during its grace period").action(async (name, options) =>
-    print([(await clientOf(options).registry.undelete(name)).value]),
+  add("undelete <name>", "restore a deleted cluster during its grace period").action(
+    async (name, options) => print([(await clientOf(options).registry.undelete(name)).value]),
   );
 }
 

@@ -15,7 +15,10 @@ export function withClusterOptions(command: Command): Command {
       addressesOf,
     )
     .option("--command-config <file>", "client properties for TLS and SASL, as for Kafka's tools")
-    .option("--cluster-id <id>", "id of the cluster; needed only if the command cannot get it from the controllers");
+    .option(
+      "--cluster-id <id>",
+      "id of the cluster; needed only if the command cannot get it from the controllers",
+    );
 }
 
 function addressesOf(text: string): Address[] {

@@ -58,7 +58,11 @@ export function addInspectionCommands(program: Command): void {
 }
 
 function addHistoryCommands(program: Command): void {
-  addClientCommand(program, "why", "explain why a partition has its leader, or how the quorum got its voters")
+  addClientCommand(
+    program,
+    "why",
+    "explain why a partition has its leader, or how the quorum got its voters",
+  )
     .argument("<topic>", "name of the topic; `voters` without a partition for the quorum")
     .argument("[partition]", "index of the partition", integerOf)
     .option("--at <moment>", `explain an earlier state: ${MOMENT_FORMS}`, momentOf)

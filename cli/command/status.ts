@@ -108,7 +108,8 @@ function statusWithoutLeader(members: KafkaQuorumMemberList): Status {
 
 async function statusWithoutMembers(client: QuorateClient): Promise<Status> {
   const faults = faultsOfMetrics((await client.gateway.metrics()).value).map(faultSentence);
-  const summary = "No active controller. Every controller is unreachable, or has not loaded its metadata yet.";
+  const summary =
+    "No active controller. Every controller is unreachable, or has not loaded its metadata yet.";
   const lines = [summary, ...paragraph(faults)];
   return { health: "unavailable", problems: [summary, ...faults], lines };
 }

@@ -118,7 +118,9 @@ export class VoterChanges {
     const voter = voterOf(quorum, id);
     const otherId = `\`quorate voter replace ${id} <new id>\``;
     if (placement?.region !== undefined)
-      throw new Error(`A controller cannot keep its id when it moves to another region. Run ${otherId} with --region.`);
+      throw new Error(
+        `A controller cannot keep its id when it moves to another region. Run ${otherId} with --region.`,
+      );
     if (voter === undefined) {
       // An interrupted command has left the registration.
       const registered = await this.#client.controllers.list().all();

@@ -20,9 +20,11 @@ export function addVoterCommands(program: Command): void {
   const voter = program
     .command("voter")
     .description("list, add, remove and replace voters, and transfer the leadership");
-  addClientCommand(voter, "list", "list the voters of the quorum, and the controllers that are not voters yet").action(
-    run((client) => listVoters(client, wait)),
-  );
+  addClientCommand(
+    voter,
+    "list",
+    "list the voters of the quorum, and the controllers that are not voters yet",
+  ).action(run((client) => listVoters(client, wait)));
   const command = (name: string, description: string): Command =>
     addClientCommand(voter, name, description).option(
       "--timeout <seconds>",
@@ -37,7 +39,11 @@ export function addVoterCommands(program: Command): void {
           HINTS,
         ),
       )
-      .option("--port <port>", "on Cloudflare: the port at which bridges offer this controller to brokers", integerOf);
+      .option(
+        "--port <port>",
+        "on Cloudflare: the port at which bridges offer this controller to brokers",
+        integerOf,
+      );
   withPlacement(command("add", "wait until a controller has caught up, and make it a voter"))
     .argument("<id>", "node id of the controller; on Cloudflare the command creates it", nodeIdOf)
     .action(
@@ -45,7 +51,10 @@ export function addVoterCommands(program: Command): void {
         change(client, options, (changes) => changes.add(id)),
       ),
     );
-  command("remove", "remove a voter from the quorum; if it is the leader, another voter takes over first")
+  command(
+    "remove",
+    "remove a voter from the quorum; if it is the leader, another voter takes over first",
+  )
     .argument("<id>", "node id of the controller", nodeIdOf)
     .addOption(yesOption())
     .action(run(remove));
@@ -57,7 +66,10 @@ export function addVoterCommands(program: Command): void {
       ),
     );
   withPlacement(
-    command("replace", "replace a voter with another controller, or with the same one after the loss of its disk"),
+    command(
+      "replace",
+      "replace a voter with another controller, or with the same one after the loss of its disk",
+    ),
   )
     .argument("<old-id>", "node id of the voter", nodeIdOf)
     .argument(

@@ -70,9 +70,12 @@ export function addDeployCommands(program: Command): void {
     "single",
     `deploy everything as one Worker; its BOOTSTRAP_TOKEN is kept in ${DEPLOYMENT_TOKEN_FILE}`,
   ).action(deploySingle);
-  add("init", "deploy the gateway and each controller as separate Workers, for the first time").action(deployAll);
-  add("gateway", "update the gateway Worker without restarting the controllers").action(async (options) =>
-    deploy(gatewayConfig(await readDeployment()), options),
+  add(
+    "init",
+    "deploy the gateway and each controller as separate Workers, for the first time",
+  ).action(deployAll);
+  add("gateway", "update the gateway Worker without restarting the controllers").action(
+    async (options) => deploy(gatewayConfig(await readDeployment()), options),
   );
   withClusterOption(withTokenOptions(add("controllers", "update the controllers one at a time")))
     .addOption(urlOption())

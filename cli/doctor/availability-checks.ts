@@ -38,7 +38,10 @@ export function checkLocations(facts: MeasuredFacts): Outcome {
     return { observed: "all on one machine", findings: [warning(message)] };
   }
   const { hosts } = facts.quorum;
-  if (hosts.size === 0) return notChecked("The addresses of the voters are unknown, because there is no active controller.");
+  if (hosts.size === 0)
+    return notChecked(
+      "The addresses of the voters are unknown, because there is no active controller.",
+    );
   const placement = [...hosts].map(
     ([id, name]) => [id, isLoopbackName(name) ? "localhost" : name.toLowerCase()] as const,
   );

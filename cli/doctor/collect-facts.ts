@@ -168,7 +168,12 @@ async function readCertificates(
   );
   // The metrics of the gateway itself, to which the certificates belong, are absent until a controller has checked the token.
   const isComplete = metrics.includes("quorate_controller_uptime_seconds{");
-  if (!isComplete) found.push(new Missing(`The certificates at ${url} cannot be read, because there is no active controller.`));
+  if (!isComplete)
+    found.push(
+      new Missing(
+        `The certificates at ${url} cannot be read, because there is no active controller.`,
+      ),
+    );
   if (url.startsWith("https:")) found.push(await readServerCertificate(new URL(url)));
   return { found, controllerIds: id === null ? [] : [id] };
 }

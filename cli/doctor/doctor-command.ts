@@ -19,9 +19,21 @@ const MAX_BACKUP_AGE_HOURS = 26;
 
 export function addDoctorCommand(program: Command): void {
   addClientCommand(program, "doctor", "check a running cluster for risks, and suggest remedies")
-    .option("--skip <checks>", `checks to skip, separated by commas: ${CHECK_NAMES.join(", ")}`, addCheckNames)
-    .option("--backup <path>", "the backup to check: a file, or a folder of *.backup files (default: the R2 bucket of the deployment)")
-    .option("--max-backup-age <hours>", "warn if the newest backup is older than this", integerOf, MAX_BACKUP_AGE_HOURS)
+    .option(
+      "--skip <checks>",
+      `checks to skip, separated by commas: ${CHECK_NAMES.join(", ")}`,
+      addCheckNames,
+    )
+    .option(
+      "--backup <path>",
+      "the backup to check: a file, or a folder of *.backup files (default: the R2 bucket of the deployment)",
+    )
+    .option(
+      "--max-backup-age <hours>",
+      "warn if the newest backup is older than this",
+      integerOf,
+      MAX_BACKUP_AGE_HOURS,
+    )
     .option(
       "--other-url <url>",
       "the gateway of another `quorate controller`, for its certificates; repeatable",

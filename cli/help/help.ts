@@ -39,7 +39,8 @@ function groupItems<T>(...parameters: [T[], T[], (item: T) => string]): Map<stri
 function helpEnd(command: Command): string {
   const own = OWN_STATUSES[fullNameOf(command)];
   const statuses = Object.entries((command.parent === null ? EXIT_MEANINGS : own) ?? {});
-  const heading = own === undefined ? "Exit status" : "Exit status, in addition to those in quorate --help";
+  const heading =
+    own === undefined ? "Exit status" : "Exit status, in addition to those in quorate --help";
   return [
     section("Examples", examplesOf(command)),
     section(

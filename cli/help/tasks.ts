@@ -166,6 +166,8 @@ export const OWN_STATUSES: Readonly<Record<string, Readonly<Record<number, strin
   "quorate broker ok-to-stop": NOT_OK_TO_STOP,
   "quorate broker maintenance enable": NOT_OK_TO_STOP,
   "quorate broker maintenance disable": { 2: "the maintenance has not ended within --timeout" },
-  "quorate verify": { 2: "a controller is damaged, differs from the others, or could not be checked" },
+  "quorate verify": {
+    2: "a controller is damaged, differs from the others, or could not be checked",
+  },
   "quorate migrate check": { 2: "something prevents the migration" },
 };

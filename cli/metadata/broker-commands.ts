@@ -24,7 +24,11 @@ export function addBrokerCommands(program: Command): void {
     .action(run(describeBroker));
   addDecommissionCommands(broker);
   addRestartCommands(broker);
-  addClientCommand(broker, "unregister", "remove a stopped broker from the cluster; does not move its replicas")
+  addClientCommand(
+    broker,
+    "unregister",
+    "remove a stopped broker from the cluster; does not move its replicas",
+  )
     .argument("<id>", "node id of the broker", integerOf)
     .addOption(yesOption())
     .action(run(unregisterBroker));

@@ -60,7 +60,10 @@ export function addConfigCommands(program: Command): void {
   add("get <name>", "print the value of a config").action(run(getConfig));
   add("set", "set one or more configs atomically")
     .argument("[name=value...]", "the configs", addConfig)
-    .option("--file <path>", "also set the configs in this properties file, which keeps secrets off the command line")
+    .option(
+      "--file <path>",
+      "also set the configs in this properties file, which keeps secrets off the command line",
+    )
     .addOption(dryRunOption())
     .action(run(setConfigs));
   add("reset <names...>", "remove configs, so that their defaults apply")
@@ -139,7 +142,8 @@ async function setConfigs(
   const { file, dryRun } = options;
   const inFile = file === undefined ? [] : parseProperties(readFileSync(file, "utf8"));
   const configs = new Map([...inFile, ...Object.entries(given ?? {})]);
-  if (configs.size === 0) throw usageError("Pass at least one config as name=value, or a file with --file <path>.");
+  if (configs.size === 0)
+    throw usageError("Pass at least one config as name=value, or a file with --file <path>.");
   const data = [...configs].map(([name, value]) => ({ name, value }));
   return alterConfigs(client, data, dryRun ? "Would set" : "Set", options);
 }

@@ -16,7 +16,11 @@ const PARTIAL_STATUS = 2;
 
 export function addElectionCommands(program: Command): void {
   const parent = program.command("election").description("elect the leaders of partitions");
-  addClientCommand(parent, "preferred", "move leadership back to the preferred (first) replica, if it is in sync")
+  addClientCommand(
+    parent,
+    "preferred",
+    "move leadership back to the preferred (first) replica, if it is in sync",
+  )
     .argument("[topic]", "name of the topic (default: all topics)")
     .argument("[partition]", "index of the partition (default: all)", integerOf)
     .action(
@@ -25,7 +29,11 @@ export function addElectionCommands(program: Command): void {
         return elect(client, { election_type: "PREFERRED", partitions });
       }),
     );
-  addClientCommand(parent, "unclean", "elect an out-of-sync replica as leader of offline partitions; this can lose messages")
+  addClientCommand(
+    parent,
+    "unclean",
+    "elect an out-of-sync replica as leader of offline partitions; this can lose messages",
+  )
     .argument("<topic>", "name of the topic")
     .argument("[partition]", "index of the partition (default: all)", integerOf)
     .addOption(yesOption())

@@ -73,13 +73,20 @@ export function addRestartCommands(broker: Command): void {
     "prepare a restart: check that the broker can stop, reserve it, and move partition leaders off it",
   )
     .argument("<id>", "node id of the broker", integerOf)
-    .option("--holder <name>", "a unique name for your reservation, so that a retry recognizes it (default: random)")
+    .option(
+      "--holder <name>",
+      "a unique name for your reservation, so that a retry recognizes it (default: random)",
+    )
     .option(...unavoidable)
     .option("--force", "skip the check, for example to take the leaderships from a failing broker")
     .option("--wait", "wait until the broker is reserved and safe to stop")
     .option(...timeout)
     .action(run(enableMaintenance));
-  addClientCommand(maintenance, "disable", "finish a restart: once the broker is in sync, release it and move partition leaders back")
+  addClientCommand(
+    maintenance,
+    "disable",
+    "finish a restart: once the broker is in sync, release it and move partition leaders back",
+  )
     .argument("<id>", "node id of the broker", integerOf)
     .option("--holder <name>", "only end the maintenance if it was enabled with this --holder")
     .option("--force", "end the maintenance although the broker is not in sync")

@@ -53,10 +53,7 @@ export function addTopicCommands(program: Command): void {
     "add partitions, or change the replication factor",
   )
     .addOption(
-      new Option(
-        "--partitions <count>",
-        "new total number of partitions; it can never be lowered",
-      )
+      new Option("--partitions <count>", "new total number of partitions; it can never be lowered")
         .argParser(integerOf)
         .conflicts(["replicationFactor", "execute", "rate", "movesPerBroker", "save"]),
     )

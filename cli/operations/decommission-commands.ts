@@ -17,12 +17,19 @@ export function addDecommissionCommands(broker: Command): void {
       "node ids of the brokers",
       addIds,
     );
-  withPlanOptions(add("decommission", "move all replicas off brokers so that they can be retired; also works for dead brokers")).action(
+  withPlanOptions(
+    add(
+      "decommission",
+      "move all replicas off brokers so that they can be retired; also works for dead brokers",
+    ),
+  ).action(
     run((client, ids: number[], options: PlanOptions) =>
       runPlan(client, { goal: "decommission", broker_ids: ids }, options),
     ),
   );
-  add("recommission", "allow new replicas on decommissioned brokers again").action(run(recommission));
+  add("recommission", "allow new replicas on decommissioned brokers again").action(
+    run(recommission),
+  );
 }
 
 async function recommission(client: QuorateClient, ids: readonly number[]): Promise<Output> {

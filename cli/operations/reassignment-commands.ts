@@ -28,7 +28,11 @@ import { waitForOperation } from "./wait-for-operation.ts";
 
 export function addReassignmentCommands(program: Command): void {
   withPlanOptions(
-    addClientCommand(program, "rebalance", "spread replicas and leaders evenly across brokers and racks"),
+    addClientCommand(
+      program,
+      "rebalance",
+      "spread replicas and leaders evenly across brokers and racks",
+    ),
   ).action(run((client, options: PlanOptions) => runPlan(client, { goal: "rebalance" }, options)));
   const parent = program
     .command("reassignment")
@@ -37,7 +41,9 @@ export function addReassignmentCommands(program: Command): void {
   add("list", "show the latest operation (such as a rebalance) and the reassignments in progress")
     .option("--wait", "show the progress until the operation has ended")
     .action(run(listReassignments));
-  add("pause", "pause the running operation; moves in progress still finish").action(run(pauseOperation));
+  add("pause", "pause the running operation; moves in progress still finish").action(
+    run(pauseOperation),
+  );
   add("resume", "continue a paused operation").action(run(resumeOperation));
   add("rate", "change the replication throttle of the running operation")
     .argument("<size>", RATE_HELP, rateOf)
@@ -125,7 +131,9 @@ async function cancel(
     );
   }
   if (partition === undefined)
-    throw usageError("Pass both a topic and a partition to cancel one reassignment, or neither to cancel the running operation.");
+    throw usageError(
+      "Pass both a topic and a partition to cancel one reassignment, or neither to cancel the running operation.",
+    );
   await client.reassignments.cancel(topic, partition);
   const fields = { topic_name: topic, partition_id: partition };
   return changeOutput(`Cancelled the reassignment of ${topic}/${partition}.`, fields);

@@ -24,7 +24,9 @@ export function addContainerCommand(program: Command): void {
     new Option(flags, description).env(variable);
   program
     .command("container")
-    .description("run one controller with the KAFKA_* environment variables, formatting its directory if it is empty")
+    .description(
+      "run one controller with the KAFKA_* environment variables, formatting its directory if it is empty",
+    )
     .addOption(option("--cluster-id <id>", "CLUSTER_ID", "cluster id; the same on all nodes"))
     .addOption(
       option(

@@ -26,7 +26,11 @@ export function addDemoCommands(program: Command): void {
       "simulate the failure of a broker by stopping its heartbeats",
       "is silent. The controller fences it in a few seconds.",
     ],
-    ["revive", "resume the heartbeats of a silenced broker", "sends heartbeats again, and rejoins its ISRs."],
+    [
+      "revive",
+      "resume the heartbeats of a silenced broker",
+      "sends heartbeats again, and rejoins its ISRs.",
+    ],
   ] as const;
   for (const [name, description, result] of commands) {
     demo

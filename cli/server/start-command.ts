@@ -52,7 +52,10 @@ export function addStartCommand(program: Command): void {
       addProperty,
       {},
     )
-    .option("--restrict-anonymous", "start with an authorizer even though User:ANONYMOUS, the principal of local brokers, is not in super.users")
+    .option(
+      "--restrict-anonymous",
+      "start with an authorizer even though User:ANONYMOUS, the principal of local brokers, is not in super.users",
+    )
     .addOption(logOption())
     .action(runStart);
 }

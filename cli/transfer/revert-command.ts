@@ -15,7 +15,10 @@ export function addRevertCommand(migrate: Command): void {
     )
     .argument("<file>", "properties file of the controller")
     .option("--override <name=value>", "replace a property of the file; repeatable", addValue)
-    .option("--apache-upgraded", "confirm that the installed Apache release supports the feature levels raised since --adopt")
+    .option(
+      "--apache-upgraded",
+      "confirm that the installed Apache release supports the feature levels raised since --adopt",
+    )
     .option("--execute", "make the change")
     .action(async (path: string, options: RevertOptions & { readonly override?: string[] }) => {
       requireNodeSqlite();

@@ -44,16 +44,24 @@ export function addImportAndExportCommands(migrate: Command): void {
       "create a Quorate quorum from the metadata of Apache Kafka controllers or brokers; a dry run without --execute",
     )
     .argument("<sources...>", SOURCES)
-    .option("--token-file <path>", "file with the token that `quorate follow` requires, if its URL is a source")
+    .option(
+      "--token-file <path>",
+      "file with the token that `quorate follow` requires, if its URL is a source",
+    )
     .option("--command-config <file>", "client properties for the TLS listeners of the brokers")
     .option(
       "--bridge-token-file <path>",
       "file with an access token that bridges can use in the new cluster; created if missing, also in a dry run",
     );
   withBrokers(withPlan(migrate.command("export")))
-    .description("write metadata directories for Apache Kafka controllers; a dry run without --execute")
+    .description(
+      "write metadata directories for Apache Kafka controllers; a dry run without --execute",
+    )
     .argument("<sources...>", SOURCES)
-    .option("--token-file <path>", "file with the token that `quorate follow` requires, if its URL is a source")
+    .option(
+      "--token-file <path>",
+      "file with the token that `quorate follow` requires, if its URL is a source",
+    )
     .requiredOption("--output <folder>", "new folder for the directories");
 }
 
@@ -118,7 +126,10 @@ function withReplaceableTarget(command: Command): Command {
 
 function withQuorateTarget(command: Command): Command {
   // QUORATE_URL is ignored, because it usually names the cluster that was backed up.
-  const url = new Option("--url <url>", "write to the empty deployment at this URL; needs its BOOTSTRAP_TOKEN");
+  const url = new Option(
+    "--url <url>",
+    "write to the empty deployment at this URL; needs its BOOTSTRAP_TOKEN",
+  );
   const output = new Option(
     "--output <folder>",
     "write a directory for each `quorate controller` to this new folder",
@@ -146,7 +157,11 @@ function withQuorateTarget(command: Command): Command {
 function withPlan(command: Command): Command {
   return command
     .option("--execute", "make the change")
-    .option("--accept <risks>", `continue despite these risks, which the dry run explains (separated by commas): ${RISK_NAMES.join(", ")}`, risksOf)
+    .option(
+      "--accept <risks>",
+      `continue despite these risks, which the dry run explains (separated by commas): ${RISK_NAMES.join(", ")}`,
+      risksOf,
+    )
     .option(
       "--controllers <id@host:port,...>",
       "addresses at which brokers reach the new controllers",

@@ -80,7 +80,9 @@ export class VoterFollower {
         `controller ${id}: ${LOOPBACK}:${port} -> ${url}`,
         ...(host === LOOPBACK || host === "localhost"
           ? []
-          : [`Warning: brokers connect to ${host}:${port}. Make sure that this address reaches this bridge.`]),
+          : [
+              `Warning: brokers connect to ${host}:${port}. Make sure that this address reaches this bridge.`,
+            ]),
       ]),
       ...failures.map(
         ({ port, error }) =>

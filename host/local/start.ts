@@ -100,7 +100,10 @@ export async function start(
     const data = realpathSync(options.data);
     const { kafkaPort, endpoints } = await prepare(data, options);
     const isRequired = isAuthenticationRequired(localProperties(options.properties));
-    if (options.demo && isRequired) throw new Error("--demo does not work with access tokens. Omit --demo, or set quorate.http.authentication.required=false.");
+    if (options.demo && isRequired)
+      throw new Error(
+        "--demo does not work with access tokens. Omit --demo, or set quorate.http.authentication.required=false.",
+      );
     const bootstrap = isRequired ? openBootstrapToken(data) : null;
     const hostOptions = {
       ...options,
@@ -220,6 +223,7 @@ function chooseIds(data: string, { controllerIds, demo }: StartOptions): readonl
     );
   }
   const taken = demo ? ids.find((id) => DEMO_RACKS.has(id)) : undefined;
-  if (taken !== undefined) throw new Error(`A broker of --demo has the node id ${taken}. Choose other --controller-ids.`);
+  if (taken !== undefined)
+    throw new Error(`A broker of --demo has the node id ${taken}. Choose other --controller-ids.`);
   return ids;
 }

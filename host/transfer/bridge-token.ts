@@ -23,7 +23,9 @@ export async function bridgeTokenRecord(
   }
   const token = parseToken(readSecretFile(path));
   if (token === null)
-    throw new Error(`${path} does not contain an access token. Pass the path of a file that does not exist yet, and the command creates a token in it.`);
+    throw new Error(
+      `${path} does not contain an access token. Pass the path of a file that does not exist yet, and the command creates a token in it.`,
+    );
   return accessTokenRecord({
     tokenId: token.tokenId,
     principal: PRINCIPAL,

@@ -59,7 +59,9 @@ export function unsupportedMetadata({ view, store }: ReplayedCopy): string[] {
   if (view.featureLevel(METADATA_FEATURE) === 0) {
     const [topic] = [...view.searchTopics("")].filter((one) => one !== null);
     if (view.brokers().length === 0 && topic === undefined)
-      return ["The source has no metadata. Pass the directory of a node that has been started at least once."];
+      return [
+        "The source has no metadata. Pass the directory of a node that has been started at least once.",
+      ];
     return [
       `The source has no ${METADATA_FEATURE}, so it comes from a release before Kafka 3.3. ${UPGRADE}`,
     ];

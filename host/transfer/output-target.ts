@@ -31,8 +31,12 @@ export function outputTarget(
   server: string,
   writeDirectories: (staging: string, controllers: Target["controllers"]) => Promise<Written>,
 ): Target {
-  if (existsSync(output)) throw new Error(`${output} exists. Pass a folder that does not exist yet with --output.`);
-  if (controllers.length === 0) throw new Error("The source does not record its voters. List the new controllers with --controllers.");
+  if (existsSync(output))
+    throw new Error(`${output} exists. Pass a folder that does not exist yet with --output.`);
+  if (controllers.length === 0)
+    throw new Error(
+      "The source does not record its voters. List the new controllers with --controllers.",
+    );
   return {
     description: `directories of ${server} controllers in ${output}`,
     controllers,

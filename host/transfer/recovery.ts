@@ -61,7 +61,8 @@ export async function readRemains(remains: Remains, workspace: Workspace): Promi
     throw new Error([...errors, ...place, advice].join(" "));
   }
   const candidates = all.filter(({ path }) => use === undefined || isSame(path, use));
-  if (candidates.length === 0) throw new Error(`Invalid --use: ${use} is not one of the sources, or has no metadata log.`);
+  if (candidates.length === 0)
+    throw new Error(`Invalid --use: ${use} is not one of the sources, or has no metadata log.`);
   const isOwnRunning = file !== null && isHostRunning(file.metadataDirectory);
   const runningIds = all.flatMap(({ isRunning, node }) => (isRunning && node?.id) ?? []);
   const recovery: Recovery = {

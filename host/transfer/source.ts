@@ -263,7 +263,9 @@ export function readCopies(path: string, workspace: Workspace): MetadataCopy[] {
     : readBackupFile(path);
   if (copy !== null) return [copy];
   if (existsSync(join(path, FOLLOWER_FILE)))
-    throw new Error(`${path} is the folder of a follower. Start quorate follow, and pass its URL instead.`);
+    throw new Error(
+      `${path} is the folder of a follower. Start quorate follow, and pass its URL instead.`,
+    );
   const { copies, errors } = readDataFolder(path, workspace);
   if (copies.length > 0) return copies.map((one) => ({ ...one, notes: errors }));
   throw new Error(

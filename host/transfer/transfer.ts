@@ -70,7 +70,9 @@ export async function transfer(
     requireOwnIds(source, target, "client" in options);
     const open = risks.map(({ name }) => name).filter((name) => !accept.includes(name));
     if (open.length > 0) {
-      throw new Error(`Nothing was changed. Resolve the risks above, or continue despite them with --accept ${open.join()}`);
+      throw new Error(
+        `Nothing was changed. Resolve the risks above, or continue despite them with --accept ${open.join()}`,
+      );
     }
     const result = execute ? await target.write() : null;
     print(result?.message ?? "This was a dry run. Repeat the command with --execute.");

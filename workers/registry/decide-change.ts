@@ -62,7 +62,9 @@ export function decideChange(
     case "register":
       return hasSettings(record, change.settings)
         ? record
-        : conflict(`Cluster ${name} exists with other settings. Choose another name, or repeat the original settings.`);
+        : conflict(
+            `Cluster ${name} exists with other settings. Choose another name, or repeat the original settings.`,
+          );
     case "update": {
       const { properties = record.properties, expiresInMs } = change.settings;
       const dueMs = expiresInMs === undefined ? record.dueMs : dueOf(expiresInMs, nowMs);
@@ -122,7 +124,8 @@ function newRecord(settings: ClusterSettings, { env, name, nowMs, newKey }: Chan
   const size = settings.size ?? (settings.controllerIds ?? defaultIds).length;
   const nextIds = Array.from({ length: size }, (_, index) => Math.max(...defaultIds) + 1 + index);
   const controllerIds = settings.controllerIds ?? [...defaultIds, ...nextIds].slice(0, size);
-  if (controllerIds.length !== size) return invalid(`The size is ${size}, but ${controllerIds.length} controller ids are given`);
+  if (controllerIds.length !== size)
+    return invalid(`The size is ${size}, but ${controllerIds.length} controller ids are given`);
   // The default regions may be outside of a jurisdiction.
   const hints = settings.regions ?? (jurisdiction === null ? locationsOf(env) : []);
   const record: ClusterRecord = {

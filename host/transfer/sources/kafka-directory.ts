@@ -107,7 +107,8 @@ function scanLog(segments: readonly string[], start: EpochEnd) {
       unreadBytes -= batch.bytes.length;
       end = endAfter(batch, end, path);
     }
-    if (unreadBytes > 0) notes.push(`The last ${unreadBytes} bytes of ${path} are not a valid batch.`);
+    if (unreadBytes > 0)
+      notes.push(`The last ${unreadBytes} bytes of ${path} are not a valid batch.`);
   }
   return { end, storedEndOffset, notes };
 }

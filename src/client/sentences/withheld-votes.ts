@@ -4,15 +4,18 @@ import type { KafkaQuorumMemberList } from "../generated/types.ts";
 
 /** By the names of `src/raft/vote-rules.ts`. */
 export const WITHHOLD_TEXTS = {
-  "sole-voter-wait": "It is the only voter, and waits a few seconds after its start in case its storage is an old copy that lacks other voters.",
+  "sole-voter-wait":
+    "It is the only voter, and waits a few seconds after its start in case its storage is an old copy that lacks other voters.",
   "start-wait":
     "It does not vote until all voters have reported their logs, or quorate.start.wait.ms has passed.",
   "records-missing":
     "It has lost its log, so it votes only for a controller that has the lost records. Start that controller. If it is lost, run `quorate recover`.",
   "longer-log-reported":
     "It waits a few seconds so that another voter, which has a longer log, can be elected.",
-  "vote-possibly-used": "It may have voted in this epoch before it restarted, so it waits for the next epoch.",
-  "record-rejected": "It could not apply a record, and does not vote for a controller whose log ends with that record.",
+  "vote-possibly-used":
+    "It may have voted in this epoch before it restarted, so it waits for the next epoch.",
+  "record-rejected":
+    "It could not apply a record, and does not vote for a controller whose log ends with that record.",
   "apply-failed":
     "It votes, but cannot lead, because it cannot apply its log. Run `quorate verify`.",
   "quorum-replaced":

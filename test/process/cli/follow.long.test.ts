@@ -89,7 +89,9 @@ test("a folder with other files, and an address without a controller, are refuse
   const follow = (folder: string) =>
     quorate(["follow", "--bootstrap-controller", `127.0.0.1:${port}`, "--data", folder]);
   writeFileSync(join(data, "meta.properties"), "");
-  expect(follow(data).stderr).toContain(`${data} is not empty, and was not created by quorate follow.`);
+  expect(follow(data).stderr).toContain(
+    `${data} is not empty, and was not created by quorate follow.`,
+  );
   expect(readdirSync(data)).toEqual(["meta.properties"]);
   expect(follow(testFolder())).toMatchObject({
     status: 1,

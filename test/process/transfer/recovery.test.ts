@@ -70,7 +70,9 @@ test("a broker that is ahead of an earlier recovery stops the next one, until on
   expect(newest.lines).toContain(
     `Lost, although committed, of broker 11: offsets ${N} to ${N} (config 1).`,
   );
-  expect(newest.error).toBe("Nothing was changed. Resolve the risks above, or continue despite them with --accept brokers-ahead");
+  expect(newest.error).toBe(
+    "Nothing was changed. Resolve the risks above, or continue despite them with --accept brokers-ahead",
+  );
   const chosen = await recover([broker], { data, use: broker });
   expect(chosen.lines[0]).toBe(`Kept: offsets 0 to ${N}, all committed.`);
   expect((await recover([broker], { data, use: "other" })).error).toBe(
@@ -155,7 +157,9 @@ test("the directory of one node is refused as a data folder", async () => {
 });
 
 test("a source in place of the target, an address without a scheme and a lost controller get advice", async () => {
-  expect(quorate(["recover", "--url", URL]).stderr).toMatch(/^--url must be a new, empty deployment/);
+  expect(quorate(["recover", "--url", URL]).stderr).toMatch(
+    /^--url must be a new, empty deployment/,
+  );
   expect((await recover(["c2.example.com:9093"])).error).toBe(
     "c2.example.com:9093 is not a file or directory. For a running controller, pass the URL of its HTTP listener, including http:// or https://.",
   );

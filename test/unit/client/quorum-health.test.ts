@@ -194,7 +194,8 @@ test("the status without a leader names why a voter is no candidate, until that 
   expect(await status()).toEqual(["healthy"]);
   for (const id of [leader, first, second]) gateway.kill(id);
   gateway.revive(first);
-  const reasons = async () => (await status()).filter((line) => line.includes("does not stand for election"));
+  const reasons = async () =>
+    (await status()).filter((line) => line.includes("does not stand for election"));
   expect(await reasons()).toEqual([
     `Controller ${first} does not stand for election: start-wait. It does not vote until all voters have reported their logs, or quorate.start.wait.ms has passed.`,
   ]);

@@ -90,7 +90,9 @@ test("a new directory replaces the previous one only after it has caught up, and
   const { gateway, cluster, changes, lines, voterIds, follower, directories } = quorumOf(3, 3);
   const id = follower();
   gateway.kill(id);
-  await expect(changes.replace(id, id)).rejects.toThrow("has not contacted the leader with a newly formatted directory");
+  await expect(changes.replace(id, id)).rejects.toThrow(
+    "has not contacted the leader with a newly formatted directory",
+  );
   expect(voterIds()).toEqual([1, 2, 3]);
   directories.set(id, NEW_DIRECTORY);
   cluster.replaceDisk(id);

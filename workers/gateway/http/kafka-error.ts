@@ -146,7 +146,8 @@ function retryAfter(status: ErrorStatus): Readonly<Record<string, string>> {
 const DESCRIPTIONS: Partial<Record<ErrorName, string>> = {
   UNKNOWN_TOPIC_OR_PARTITION: "This server does not host this topic-partition.",
   BROKER_ID_NOT_REGISTERED: "No broker with this id is registered.",
-  STALE_BROKER_EPOCH: "Stale broker epoch: the broker registered again or was unregistered. Use the broker_epoch of its latest registration.",
+  STALE_BROKER_EPOCH:
+    "Stale broker epoch: the broker registered again or was unregistered. Use the broker_epoch of its latest registration.",
   CONTROLLER_ID_NOT_REGISTERED: "No controller with this id is registered.",
   NO_REASSIGNMENT_IN_PROGRESS: "No partition reassignment is in progress.",
   CLUSTER_AUTHORIZATION_FAILED: "Request is not authorized",

@@ -70,7 +70,9 @@ export class HostedVoters {
       reply = await create();
     }
     if (reply.kind === "joining") return reply;
-    throw notPossibleYet(`Controller ${id} still has the storage of a former voter. Retry, or use another id.`);
+    throw notPossibleYet(
+      `Controller ${id} still has the storage of a former voter. Retry, or use another id.`,
+    );
   }
 
   /** The directory id of a voter; undefined for any other node. */
@@ -103,7 +105,9 @@ export class HostedVoters {
   async #delete(id: number, directoryId: Uuid | undefined): Promise<boolean> {
     const reply = await this.#send(id, this.#host.delete(id, directoryId));
     if (reply.kind === "deleted") return reply.hadStorage;
-    throw notPossibleYet(`Controller ${id} cannot be deleted yet, because a request has tried to add it in the last 10 s. Retry later.`);
+    throw notPossibleYet(
+      `Controller ${id} cannot be deleted yet, because a request has tried to add it in the last 10 s. Retry later.`,
+    );
   }
 
   async #checkNew({ id, port }: NewController, quorum: QuorumDescription): Promise<void> {
@@ -113,7 +117,10 @@ export class HostedVoters {
       throw badRequest(`A quorum has at most ${MAX_CONTROLLERS} voters. Remove one first.`);
     if (port !== undefined) checkPort(port, quorum);
     const owner = endpoints.find((voter) => voter.port === port);
-    if (owner !== undefined) throw badRequest(`Port ${port} is already used by controller ${owner.id}. Choose another port, or omit it.`);
+    if (owner !== undefined)
+      throw badRequest(
+        `Port ${port} is already used by controller ${owner.id}. Choose another port, or omit it.`,
+      );
   }
 
   async #documentFor(

@@ -46,7 +46,8 @@ export async function readMembers(
   // A valid token would have woken them.
   const [refusal] = observed.flatMap(({ reply }) => parkedReplyOf(reply) ?? []);
   if (newest === undefined && refusal !== undefined) throw replyError(refusal);
-  if (newest === undefined) throw unavailable("Every controller is unreachable, or has not loaded its metadata yet.");
+  if (newest === undefined)
+    throw unavailable("Every controller is unreachable, or has not loaded its metadata yet.");
   if (newest.refusal !== null) throw present(replyError(newest.refusal), "a refusal is an error");
   request.noteStaleness(newest);
   return newest.voterIds.map((id) => {

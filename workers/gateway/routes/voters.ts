@@ -80,7 +80,9 @@ const add = route({
     if (hosted === null && (region ?? port) !== undefined)
       throw badRequest("Only a deployment on Cloudflare takes a region or a port. Omit both.");
     if (hosted !== null && (directory_id ?? listeners) !== undefined)
-      throw badRequest('On Cloudflare, this request creates the controller. Omit "directory_id" and "listeners".');
+      throw badRequest(
+        'On Cloudflare, this request creates the controller. Omit "directory_id" and "listeners".',
+      );
     const joining = await hosted?.create({ id: voterId, region, port });
     const request = {
       clusterId: null,
