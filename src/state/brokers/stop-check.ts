@@ -7,9 +7,11 @@ import {
   type MetadataView,
   NO_LEADER,
   type PartitionAt,
+  type PartitionState,
 } from "../model/metadata-view.ts";
-import { isActive } from "../partitions/leader-election.ts";
+import { isActive, isDirectoryOnline } from "../partitions/leader-election.ts";
 import { MinIsr } from "../partitions/min-isr.ts";
+import { completeReassignment } from "../partitions/partition-change.ts";
 
 /** A broker whose replicas do not count, although ISRs may still list it. */
 export interface AbsentBroker {
@@ -63,8 +65,37 @@ export class StopCheck {
     this.#absent = new SeededSet([...stoppingIds, ...absentIds]);
   }
 
-  /** Returns the risk for a partition, and adds it to `counts`. The ELR does not count: its members acknowledge no writes. */
+  /**
+   * Returns the risk for a partition, and adds it to `counts`. A reassignment can complete between the check and the stop, and
+   * replace a running replica with a stopping one. So the partition must also be safe in that state.
+   */
   examine(at: PartitionAt): StopRisk | null {
+    const now = this.#riskOf(at);
+    const reassigned = this.#afterReassignment(at.partition);
+    const later = reassigned && this.#riskOf({ ...at, partition: reassigned });
+    // The caller may accept an unavoidable risk, so it must not hide an avoidable one.
+    const risk = later?.isUnavoidable === false && now?.isUnavoidable ? later : (now ?? later);
+    if (risk === null) return null;
+    this.counts[risk.effect] += 1;
+    if (risk.isUnavoidable) this.counts.unavoidable += 1;
+    return risk;
+  }
+
+  /** The partition after its new replicas have caught up; null if it has none that can. */
+  #afterReassignment(partition: PartitionState): PartitionState | null {
+    const { isr, addingReplicas } = partition;
+    const joining = addingReplicas.filter(
+      (id) =>
+        !isr.includes(id) &&
+        isActive(this.#view, id) &&
+        isDirectoryOnline(this.#view, partition, id),
+    );
+    if (joining.length === 0) return null;
+    return completeReassignment({ ...partition, isr: [...isr, ...joining] });
+  }
+
+  /** The ELR does not count: its members acknowledge no writes. */
+  #riskOf(at: PartitionAt): StopRisk | null {
     if (!this.#isAffected(at)) return null;
     const { isr, replicas } = at.partition;
     const minIsr = this.#minIsr.of(at);
@@ -73,8 +104,6 @@ export class StopCheck {
     if (effect === null) return null;
     const otherReplicas = replicas.filter((id) => !this.#stopping.has(id));
     const isUnavoidable = effectOf(otherReplicas, minIsr) === effect;
-    this.counts[effect] += 1;
-    if (isUnavoidable) this.counts.unavoidable += 1;
     return { effect, isUnavoidable, remainingIsr, minIsr };
   }
 

@@ -66,8 +66,9 @@ export function* decideOperationProgress(
   const isStarting = next.state === "running" && selection !== null;
   const started = isStarting ? yield* starting(progress, selection, timeMs) : [];
   const isOver = isStarting ? selection.isGoalReached : next.state === "cancelling";
-  const cleanup = isOver && moves.length === 0 ? end(progress, timeMs) : [];
   const { records: configs, ...throttles } = yield* decideThrottles(view, next);
+  const isClean = moves.length === 0 && throttles.throttledTopics.length === 0;
+  const cleanup = isOver && isClean ? end(progress, timeMs) : [];
   const record = operationRecord({ ...next, ...throttles });
   const isSame = isSameList(encodeRecord(record), encodeRecord(operationRecord(operation)));
   const records = [...configs, ...progress.changes.values(), ...cleanup];
@@ -104,8 +105,13 @@ function follow(progress: Progress, move: ActiveMove): void {
   }
 }
 
-/** False if an unclean election has chosen the new replica, which may be the only one with the newest messages. */
-export function canRevert({ addingReplicas, isr, elr, lastKnownElr }: PartitionState): boolean {
+/**
+ * Reverting a move deletes the new replica. That is unsafe if an unclean election has chosen it, and also while the partition has
+ * no leader: if the old replicas are lost, the incomplete copy is the only one.
+ */
+export function canRevert(partition: PartitionState): boolean {
+  const { leader, addingReplicas, isr, elr, lastKnownElr } = partition;
+  if (leader === NO_LEADER) return false;
   return ![...isr, ...elr, ...lastKnownElr].some((id) => addingReplicas.includes(id));
 }
 

@@ -20,7 +20,7 @@ import { finalReplicas } from "../planning/rack-spread.ts";
 export const MAX_ACTIVE_MOVES = 50;
 
 export const LEADERLESS =
-  "The partition has no leader. Start a broker that has an in-sync replica.";
+  "The partition has no leader. Start a broker that has an in-sync replica. If none will return, run an unclean election, which can lose messages.";
 export const FOREIGN_REASSIGNMENT =
   "Another client is reassigning the partition. Wait for that reassignment, or cancel it.";
 
@@ -50,7 +50,7 @@ export function nextStep(view: MetadataView, move: Move): NextStep {
       ? reductionProblem(view, partition, move)
       : destinationProblem(view, destination);
   if (reason !== null) return { kind: "blocked", reason };
-  const to = destination === undefined ? move.to : withReplica(partition, move.to, destination);
+  const to = destination === undefined ? move.to : withReplica(view, partition, move.to, destination);
   return { kind: "ready", partition, to, destination };
 }
 
@@ -60,15 +60,23 @@ function isOnTheWay(replicas: readonly number[], { from, to }: Move): boolean {
   return isKnown && without(from, replicas).every((id) => !to.includes(id));
 }
 
-/** The new replica replaces at most one other, if possible one that is out of sync. So the step never shrinks the ISR. */
+/**
+ * The new replica replaces at most one other, so the step never shrinks the ISR. It replaces one that is out of sync if possible, and
+ * otherwise one in the rack with the most replicas, because a pause or a cancellation keeps the result of the step.
+ */
 function withReplica(
+  view: MetadataView,
   { replicas, isr }: PartitionState,
   planned: readonly number[],
   destination: number,
 ): number[] {
   const surplus = without(replicas, planned);
+  const rackOf = (id: number) => view.broker(id)?.rack;
+  const racks = [...replicas, destination].map(rackOf);
+  const countInRack = (id: number) => racks.filter((rack) => rack === rackOf(id)).length;
+  const crowded = surplus.toSorted((a, b) => countInRack(a) - countInRack(b)).at(-1);
   const isGrowing = replicas.length < planned.length;
-  const replaced = isGrowing ? undefined : (without(surplus, isr)[0] ?? surplus.at(-1));
+  const replaced = isGrowing ? undefined : (without(surplus, isr)[0] ?? crowded);
   return [
     ...planned.filter((id) => id === destination || replicas.includes(id)),
     ...surplus.filter((id) => id !== replaced),

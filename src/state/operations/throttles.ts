@@ -14,6 +14,11 @@ import { without } from "./move-steps.ts";
 
 /** The longest value of a ConfigRecord. */
 const MAX_LIST_LENGTH = 32_767;
+/**
+ * The owners of topics can fill their lists, and the lists of 50 moves would then exceed a batch. Further lists change in the next
+ * round of the executor.
+ */
+const MAX_BATCH_LIST_LENGTH = 16 * MAX_LIST_LENGTH;
 
 interface Throttles {
   readonly records: NewRecord[];
@@ -27,6 +32,7 @@ export function* decideThrottles(view: MetadataView, operation: OperationState):
   const moves = operation.rateBytesPerSecond > 0 ? operation.moves : [];
   // Each change makes a broker reload its configuration, so a rate stays as long as any move is active.
   const rate = moves.length > 0 ? String(operation.rateBytesPerSecond) : null;
+  let writtenLength = 0;
   for (const isLeader of [true, false]) {
     const brokersOf = ({ from, to }: ActiveMove) => (isLeader ? from : without(to, from));
     const topics = operation.throttledTopics.filter((one) => one.isLeader === isLeader);
@@ -35,7 +41,9 @@ export function* decideThrottles(view: MetadataView, operation: OperationState):
         .filter((move) => move.topicId === topicId)
         .flatMap((move) => brokersOf(move).map((id) => `${move.partitionIndex}:${id}`));
       const owned = topics.find((one) => one.topicId === topicId);
-      setEntries(view, throttles, { topicId, isLeader, entries }, owned);
+      if (writtenLength < MAX_BATCH_LIST_LENGTH)
+        writtenLength += setEntries(view, throttles, { topicId, isLeader, entries }, owned);
+      else if (owned !== undefined) throttles.throttledTopics.push(owned);
       yield;
     }
     const brokers = operation.throttledBrokers.filter((one) => one.isLeader === isLeader);
@@ -49,19 +57,22 @@ export function* decideThrottles(view: MetadataView, operation: OperationState):
   return throttles;
 }
 
-/** Replaces the operation's own entries in a list of throttled replicas, and keeps those of other clients. */
+/**
+ * Replaces the operation's own entries in a list of throttled replicas, and keeps those of other clients. Returns the length of the
+ * list that it writes.
+ */
 function setEntries(
   view: MetadataView,
   { records, throttledTopics }: Throttles,
   wanted: Omit<ThrottledTopic, "wasSet">,
   owned: ThrottledTopic | undefined,
-): void {
+): number {
   const resourceName = view.topicById(wanted.topicId)?.name;
-  if (resourceName === undefined) return;
+  if (resourceName === undefined) return 0;
   const name = `${sideOf(wanted.isLeader)}.replication.throttled.replicas`;
   const current = view.configs(ConfigResource.TOPIC, resourceName).get(name) ?? null;
   // The wildcard covers the moves, and cannot be combined with entries.
-  if (current?.includes("*")) return;
+  if (current?.includes("*")) return 0;
   const own = new Set(owned?.entries);
   const foreign = (current?.trim() ? current.split(",") : []).filter((one) => !own.has(one.trim()));
   const known = new Set(foreign.map((one) => one.trim()));
@@ -70,8 +81,9 @@ function setEntries(
   const wasSet = current !== null && (owned?.wasSet ?? true);
   const value = [...foreign, ...entries].join() || (wasSet ? "" : null);
   if (entries.length > 0) throttledTopics.push({ ...wanted, entries, wasSet });
-  if (value === current) return;
+  if (value === current) return 0;
   records.push(configRecord({ resourceType: ConfigResource.TOPIC, resourceName }, name, value));
+  return value?.length ?? 0;
 }
 
 /**

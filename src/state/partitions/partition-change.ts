@@ -95,7 +95,7 @@ function withTarget(partition: PartitionState, target: PartitionTarget): Desired
  * A reassignment is complete when all adding replicas are in sync. If it removes more replicas than it adds, all
  * remaining ones must be in sync (KIP-455).
  */
-function completeReassignment(desired: Desired): Desired {
+export function completeReassignment<T extends Desired>(desired: T): T {
   const { replicas, removingReplicas, addingReplicas } = desired;
   if (removingReplicas.length === 0 && addingReplicas.length === 0) return desired;
   const remains = (replica: number): boolean => !removingReplicas.includes(replica);

@@ -70,3 +70,24 @@ test("a broker in maintenance leads only while no other replica is in sync", asy
   expect(cluster.setIsr("orders", 0, [11, 13])).toBe(ErrorCode.NEW_LEADER_ELECTED);
   expect(await cluster.leaders()).toEqual([13, 12]);
 });
+
+test("two brokers are not both reserved if a running reassignment is about to make a partition depend on them", async () => {
+  const cluster = await RestartCluster.start();
+  const { brokers, reassignments } = cluster.client;
+  await cluster.register(14);
+  await reassignments.start({ topic: "orders", partition: 0, replicas: [11, 12, 14] });
+  await brokers.enableMaintenance(14, { holder: "first" });
+  await expect(brokers.enableMaintenance(12, { holder: "second" })).rejects.toMatchObject(
+    conflict("offline (0) or below min ISR (1)"),
+  );
+});
+
+test("a broker must not stop while it is about to get the only replica of a partition", async () => {
+  const cluster = await RestartCluster.start();
+  const { brokers, reassignments } = cluster.client;
+  await cluster.createTopic("single", 1, [11]);
+  await reassignments.start({ topic: "single", partition: 0, replicas: [12] });
+  expect((await brokers.checkStop({ brokers: [12] })).value.partitions).toMatchObject([
+    { topic_name: "single", effect: "offline", is_unavoidable: true },
+  ]);
+});

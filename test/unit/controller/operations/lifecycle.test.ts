@@ -51,6 +51,18 @@ test("cancelling does not remove a new replica that an unclean election has made
   expect([moving.status.state, moving.replicas()]).toEqual(["cancelled", [[12]]]);
 });
 
+test("cancelling keeps the incomplete copy of a partition without a leader, until the partition has one again", () => {
+  const moving = new MovingCluster([[11]]);
+  moving.assign([[12]]);
+  moving.beat(11, { wantFence: true });
+  moving.change({ what: "cancel" });
+  expect([moving.status.state, moving.replicas()]).toEqual(["cancelling", [[12, 11]]]);
+  expect(moving.status.moves[0]?.stallReason).toMatch(/^The partition has no leader/);
+  moving.beat(11);
+  expect([moving.status.state, moving.replicas()]).toEqual(["cancelled", [[11]]]);
+  expect(moving.throttles).toEqual({});
+});
+
 test("invalid requests, a second operation and a repeated start write nothing", () => {
   const moving = new MovingCluster([[11, 12]]);
   moving.configure("orders", "min.insync.replicas", "2");

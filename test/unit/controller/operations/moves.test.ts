@@ -21,6 +21,15 @@ test("a move adds one replica at a time, drops the one that is out of sync first
   expect(moving.view.operationTargets(0)).toEqual([]);
 });
 
+test("each step of a move keeps the replicas in different racks", () => {
+  const moving = new MovingCluster([[11]]);
+  for (const id of [21, 22, 23, 24]) moving.join(id, id % 2 === 1 ? "a" : "b");
+  moving.create("spread", [[21, 22]]);
+  const partitions = [{ topic: "spread", partitionIndex: 0, replicas: [23, 24] }];
+  moving.start({ kind: "assignments", partitions });
+  expect(moving.status.moves).toMatchObject([{ from: [21, 22], to: [23, 22] }]);
+});
+
 test("copies are limited for each leader and each destination, and a free slot is used again", () => {
   const moving = new MovingCluster([[11], [11], [12], [13]]);
   moving.assign([[14], [12], [14], [15]], { maxMovesPerBroker: 1 });
@@ -58,7 +67,7 @@ test.each([
   [
     11,
     { wantFence: true },
-    "The partition has no leader. Start a broker that has an in-sync replica.",
+    "The partition has no leader. Start a broker that has an in-sync replica. If none will return, run an unclean election, which can lose messages.",
   ],
 ])("after broker %i has sent %j, one move is blocked and the other starts", (id, beat, reason) => {
   const moving = new MovingCluster([[11], [12]]);

@@ -98,10 +98,10 @@ export class MovingCluster {
     return response;
   }
 
-  join(id: number): void {
+  join(id: number, rack: string | null = null): void {
     const request = registration(this.cluster, id);
     const logDirs = request.logDirs!.concat(id === 15 ? SECOND_DIRECTORY : []);
-    this.call("brokerRegistration", { ...request, logDirs });
+    this.call("brokerRegistration", { ...request, logDirs, rack });
     this.beat(id);
   }
 

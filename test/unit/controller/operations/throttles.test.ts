@@ -65,3 +65,22 @@ test("the deletion of a moving topic ends its operation and removes the rates", 
   moving.call("deleteTopics", { topics: [{ name: "orders" }], timeoutMs: 5000 });
   expect([moving.status.state, moving.throttles]).toEqual(["completed", {}]);
 });
+
+test("an operation starts and is cancelled although the throttled lists of its topics exceed one batch", () => {
+  const moving = new MovingCluster([[12]]);
+  const topics = Array.from({ length: 30 }, (_, index) => `padded-${index}`);
+  const list = `${"9".repeat(32_000)}:1`;
+  for (const topic of topics) {
+    moving.create(topic, [[11]]);
+    for (const name of [LEADER_LIST, FOLLOWER_LIST]) moving.configure(topic, name, list);
+  }
+  const lists = () => Object.values(moving.throttles).map((value) => value.replace(list, "list"));
+  const partitions = topics.map((topic) => ({ topic, partitionIndex: 0, replicas: [12] }));
+  moving.start({ kind: "assignments", partitions }, { maxMovesPerBroker: 30 });
+  moving.settle();
+  expect(moving.status.moves).toHaveLength(30);
+  expect(lists()).toEqual([...topics.flatMap(() => ["list,0:12", "list,0:11"]), "1000", "1000"]);
+  moving.change({ what: "cancel" });
+  moving.settle();
+  expect([moving.status.state, lists()]).toEqual(["cancelled", Array(60).fill("list")]);
+});
