@@ -50,7 +50,8 @@ export function nextStep(view: MetadataView, move: Move): NextStep {
       ? reductionProblem(view, partition, move)
       : destinationProblem(view, destination);
   if (reason !== null) return { kind: "blocked", reason };
-  const to = destination === undefined ? move.to : withReplica(view, partition, move.to, destination);
+  const to =
+    destination === undefined ? move.to : withReplica(view, partition, move.to, destination);
   return { kind: "ready", partition, to, destination };
 }
 
