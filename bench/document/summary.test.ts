@@ -15,6 +15,6 @@ test("a run replaces only the rows that it compared, with its date and build", (
   ];
   const lines = withSummary(PAGE, rows, "2030-01-01, 1234567").split("\n");
   expect(lines.filter((line) => !PAGE.includes(line))).toEqual([
-    "| Creating topics, 32 clients | 3,000 topics/s | 1,000 topics/s | 3 | 2030-01-01, 1234567 |",
+    "| Throughput, 32 clients | 3,000 topics/s | 1,000 topics/s | 3 | 2030-01-01, 1234567 |",
   ]);
 });

@@ -7,15 +7,15 @@ type SummaryRow = readonly [label: string, metric: string, unit: string, against
 
 // biome-ignore format: one line for each row of the table
 const SUMMARY: readonly SummaryRow[] = [
-  ["Writes resume after `kill -9` of the leader", "kill -9, ms until the next write", "ms"],
-  ["Writes resume after the leader hangs (SIGSTOP)", "SIGSTOP, ms until the next write", "ms"],
-  ["Creating topics, 1 client", "1 client, topics/s", "topics/s"],
-  ["Creating topics, 1 client, Apache without linger", "1 client, topics/s", "topics/s", "apache, linger 0"],
-  ["Creating topics, 32 clients", "32 clients, topics/s", "topics/s"],
-  ["Creating topics, 384 clients", "384 clients, topics/s", "topics/s"],
+  ["Failover time after `kill -9` of the leader", "kill -9, ms until the next write", "ms"],
+  ["Failover time after the leader hangs (SIGSTOP)", "SIGSTOP, ms until the next write", "ms"],
+  ["Throughput, 1 client", "1 client, topics/s", "topics/s"],
+  ["Throughput, 1 client, Apache without linger", "1 client, topics/s", "topics/s", "apache, linger 0"],
+  ["Throughput, 32 clients", "32 clients, topics/s", "topics/s"],
+  ["Throughput, 384 clients", "384 clients, topics/s", "topics/s"],
   ["Growing to 1 million partitions", "growing to 1 M partitions, partitions/s", "partitions/s"],
   ["Restart of all controllers, 1 million partitions", "1 M partitions, ms until the first write", "ms"],
-  ["Memory of the leader (RSS), 1 million partitions", "1 M partitions, RSS in MB", "MB"],
+  ["Memory of the leader, 1 million partitions (Apache's heap up to 4 GB)", "1 M partitions, RSS in MB", "MB"],
   ["Fencing a broker with 10,000 of 1 million partitions", "fence with 10,000 partitions of 1 M partitions, ms", "ms"],
 ];
 

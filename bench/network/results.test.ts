@@ -66,8 +66,8 @@ test("a row that is behind Apache or about equal misses the target, and so does 
   const worse: Values = { latency: [25, 50], memory: [700, 600], "default broker": [29, 30] };
   const [ahead, commit] = verdictLines(runOf({ ...AHEAD, ...worse }));
   expect(ahead).toBe(
-    '- Ahead of Apache in every row: **not met**. "Memory of all processes of the leader, MB" is behind at 1, 20, 80 ms; ' +
-      '"Leader\'s machine lost: ms until a broker with default timeouts creates a topic" is equal within 5 % at 1, 20, 80 ms.',
+    '- Ahead of Apache in every row: **not met**. "Memory of all processes of the leader after load (Apache\'s heap up to 1 GB), MB" is behind at 1, 20, 80 ms; ' +
+      '"Failover time seen by a broker with default timeouts, ms" is equal within 5 % at 1, 20, 80 ms.',
   );
   expect(commit).toContain("**not met** at 20 ms (25 ms, limit 24.5 ms)");
 });

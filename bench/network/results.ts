@@ -31,19 +31,19 @@ export const IDLE_MINUTES = "idle minutes";
 
 export const ROWS: readonly (readonly [Metric, label: string, better: "more" | "less"])[] = [
   ["latency", "Commit latency, 1 client, ms", "less"],
-  ["1 clients", "Writes per second, 1 client", "more"],
-  ["32 clients", "Writes per second, 32 clients", "more"],
-  ["384 clients", "Writes per second, 384 clients", "more"],
-  ["memory", "Memory of all processes of the leader, MB", "less"],
-  ["direct", "Leader's machine lost: ms until a write at another controller", "less"],
+  ["1 clients", "Throughput, 1 client, writes/s", "more"],
+  ["32 clients", "Throughput, 32 clients, writes/s", "more"],
+  ["384 clients", "Throughput, 384 clients, writes/s", "more"],
+  ["memory", "Memory of all processes of the leader after load (Apache's heap up to 1 GB), MB", "less"],
+  ["direct", "Failover time after the leader's machine fails, ms", "less"],
   [
     "impatient broker",
-    "Leader's machine lost: ms until a broker with timeouts of 1 s creates a topic",
+    "Failover time seen by a broker with timeouts of 1 s, ms",
     "less",
   ],
   [
     "default broker",
-    "Leader's machine lost: ms until a broker with default timeouts creates a topic",
+    "Failover time seen by a broker with default timeouts, ms",
     "less",
   ],
 ];
