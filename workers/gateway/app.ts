@@ -46,6 +46,8 @@ const DEFAULT_ACCESS: Access = {
   addressHeader: CLOUDFLARE_ADDRESS_HEADER,
 };
 
+const UNKNOWN_PATH = "The API has no such path. Open /docs in a browser for the list of paths.";
+
 export type Gateway = Hono<{ Variables: GatewayVariables }>;
 
 /** Creates the gateway. `directoryOf` returns the controllers that the bindings of the Worker make reachable. */
@@ -74,7 +76,7 @@ export function createApp<E extends object>(
       );
     app.on("ALL", paths, recordAs(path), refuseMethod(allowedMethods(ofPath)));
   }
-  app.notFound((context) => errorResponse(notFound("HTTP 404 Not Found"), context));
+  app.notFound((context) => errorResponse(notFound(UNKNOWN_PATH), context));
   app.onError(errorResponse);
   return app;
 }

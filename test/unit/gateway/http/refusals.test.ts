@@ -21,16 +21,17 @@ beforeEach(() => {
 
 /** Within the limit of characters, but over the limit of bytes of a Kafka string. */
 const LONG_CONFIG = { name: "retention.ms", value: "€".repeat(11_000) };
+const UNKNOWN_PATH = "The API has no such path. Open /docs in a browser for the list of paths.";
 const JSON_TYPE = { "Content-Type": "application/json" };
 
 test.each([
-  ["GET", "/nowhere", 404, "HTTP 404 Not Found"],
-  ["GET", "/kafka/v3/clusters/", 404, "HTTP 404 Not Found"],
-  ["GET", "/kafka/v3/clusters//topics", 404, "HTTP 404 Not Found"],
-  ["GET", "/kafka/v3/Clusters", 404, "HTTP 404 Not Found"],
+  ["GET", "/nowhere", 404, UNKNOWN_PATH],
+  ["GET", "/kafka/v3/clusters/", 404, UNKNOWN_PATH],
+  ["GET", "/kafka/v3/clusters//topics", 404, UNKNOWN_PATH],
+  ["GET", "/kafka/v3/Clusters", 404, UNKNOWN_PATH],
   ["GET", "/kafka/v3/clusters/x", 404, "Cluster x cannot be found."],
   ["GET", "/kafka/v3/clusters/x%2Fy/topics", 404, "Cluster x/y cannot be found."],
-  ["POST", "/controllers/1/kafka", 404, "HTTP 404 Not Found"],
+  ["POST", "/controllers/1/kafka", 404, UNKNOWN_PATH],
 ])("%s %s gets %i: %s", async (method, path, status, message) => {
   const response = await gateway.raw(path, { method });
   expect(response.status).toBe(status);
