@@ -92,14 +92,14 @@ test("a browser can show every picture", async () => {
   expect(broken).toEqual([]);
 });
 
-test("no page and no table is wider than a phone", async () => {
+test("no page, table or code block is wider than a phone", async () => {
   const page = await open("", { viewport: PHONE });
   const tooWide: string[] = [];
   for (const path of globSync("**/*.html", { cwd: SITE })) {
     await page.goto(urlOf(path));
     if (
       await page.evaluate(() =>
-        [...document.querySelectorAll("html, table")].some(
+        [...document.querySelectorAll("html, table, pre")].some(
           (one) => one.scrollWidth > one.clientWidth,
         ),
       )

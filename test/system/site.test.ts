@@ -6,7 +6,7 @@ import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import { brokenLinks } from "../../tools/site/links.ts";
-import { navigation } from "../../tools/site/navigation.ts";
+import { navigation, pagesOf } from "../../tools/site/navigation.ts";
 import { type DiagramRenderer, siteFiles } from "../../tools/site/pages.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -27,7 +27,9 @@ test("every file that a document links to exists", async () => {
 });
 
 test("the navigation has every page of docs/", () => {
-  const links = navigation(ROOT).flatMap(({ items }) => items.map(({ link }) => link));
+  const links = navigation(ROOT)
+    .flatMap(pagesOf)
+    .map(({ link }) => link);
   const pages = globSync("docs/*/*.md", { cwd: ROOT });
   expect(pages.filter((page) => !links.includes(`/${page}`))).toEqual([]);
 });
@@ -41,6 +43,17 @@ test("the navigation has the first column of a table, and shows titles in place 
   const items = [
     { text: "a one", link: "/docs/a.md" },
     { text: "Title of C", link: "/C.md" },
+  ];
+  expect(navigation(root)).toEqual([{ text: "Use", items }]);
+});
+
+test("a heading inside a section becomes a group of its pages", () => {
+  const root = folderWith({
+    "docs/README.md": "# All\n\n## Use\n\n[A](a.md)\n\n### Deploy\n\n| [B](b.md) | text |\n",
+  });
+  const items = [
+    { text: "A", link: "/docs/a.md" },
+    { text: "Deploy", items: [{ text: "B", link: "/docs/b.md" }] },
   ];
   expect(navigation(root)).toEqual([{ text: "Use", items }]);
 });

@@ -4,28 +4,51 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path/posix";
 import { sitePath } from "./pages.ts";
 
+interface Page {
+  readonly text: string;
+  readonly link: string;
+}
+
+interface Group {
+  readonly text: string;
+  readonly items: Page[];
+}
+
 export interface Section {
   readonly text: string;
-  readonly items: { readonly text: string; readonly link: string }[];
+  readonly items: (Page | Group)[];
 }
 
 const PAGE_LINK = /\[([^\]]+)\]\(([\w./-]+\.md)\)/g;
 
-/**
- * One section for each heading, with the pages that its paragraphs and the first column of its table link to. A page whose
- * link shows the name of its file gets its own title.
- */
+/** One section for each `##` heading, and in it one group for each `###` heading. */
 export function navigation(root: string): Section[] {
-  const textOf = (path: string): string => readFileSync(join(root, path), "utf8");
-  const [, ...sections] = textOf("docs/README.md").split(/^## /m);
+  const [, ...sections] = readFileSync(join(root, "docs/README.md"), "utf8").split(/^## /m);
   return sections.map((section) => {
-    const [heading = "", ...lines] = section.split("\n");
-    const listed = lines.map((line) => (line.startsWith("|") ? line.split("|")[1] : line));
-    const items = [...listed.join(" ").matchAll(PAGE_LINK)].map(([, label = "", link = ""]) => {
-      const path = join("docs", link);
-      const title = label.endsWith(".md") ? /^# (.*)$/m.exec(textOf(path))?.[1] : undefined;
-      return { text: (title ?? label).replaceAll("`", ""), link: `/${sitePath(path)}` };
-    });
-    return { text: heading, items };
+    const [first = "", ...groups] = section.split(/^### /m);
+    const { text, items } = groupOf(root, first);
+    return { text, items: [...items, ...groups.map((group) => groupOf(root, group))] };
   });
+}
+
+/** The pages of a section, including those in its groups. */
+export function pagesOf({ items }: Section): Page[] {
+  return items.flatMap((item) => ("items" in item ? item.items : item));
+}
+
+/**
+ * A heading, with the pages that the paragraphs below it and the first column of its table link to. A page whose link shows
+ * the name of its file gets its own title.
+ */
+function groupOf(root: string, markdown: string): Group {
+  const [heading = "", ...lines] = markdown.split("\n");
+  const listed = lines.map((line) => (line.startsWith("|") ? line.split("|")[1] : line));
+  const items = [...listed.join(" ").matchAll(PAGE_LINK)].map(([, label = "", link = ""]) => {
+    const path = join("docs", link);
+    const title = label.endsWith(".md")
+      ? /^# (.*)$/m.exec(readFileSync(join(root, path), "utf8"))?.[1]
+      : undefined;
+    return { text: (title ?? label).replaceAll("`", ""), link: `/${sitePath(path)}` };
+  });
+  return { text: heading, items };
 }

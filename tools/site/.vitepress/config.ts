@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import mermaid from "mermaid";
 import { defineConfig } from "vitepress";
 import { anchorOf, brokenLinks } from "../links.ts";
-import { navigation } from "../navigation.ts";
+import { navigation, pagesOf } from "../navigation.ts";
 import { type DiagramRenderer, siteFiles } from "../pages.ts";
 import { labelCells, renderCode } from "./markdown.ts";
 
@@ -53,11 +53,11 @@ export default defineConfig({
   vite: { build: { chunkSizeWarningLimit: 2000 } },
   themeConfig: {
     logo: { src: "/icon.svg", alt: "" },
-    nav: sections.map(({ text, items }) => ({
-      text,
-      link: items[0].link,
-      activeMatch: items.map(({ link }) => `^${link.replace(/\.md$/, "")}$`).join("|"),
-    })),
+    nav: sections.map((section) => {
+      const links = pagesOf(section).map(({ link }) => link);
+      const activeMatch = links.map((link) => `^${link.replace(/\.md$/, "")}$`).join("|");
+      return { text: section.text, link: links[0], activeMatch };
+    }),
     sidebar: [
       {
         items: [
