@@ -34,18 +34,14 @@ export const ROWS: readonly (readonly [Metric, label: string, better: "more" | "
   ["1 clients", "Throughput, 1 client, writes/s", "more"],
   ["32 clients", "Throughput, 32 clients, writes/s", "more"],
   ["384 clients", "Throughput, 384 clients, writes/s", "more"],
-  ["memory", "Memory of all processes of the leader after load (Apache's heap up to 1 GB), MB", "less"],
+  [
+    "memory",
+    "Memory of all processes of the leader after load (Apache's heap up to 1 GB), MB",
+    "less",
+  ],
   ["direct", "Failover time after the leader's machine fails, ms", "less"],
-  [
-    "impatient broker",
-    "Failover time seen by a broker with timeouts of 1 s, ms",
-    "less",
-  ],
-  [
-    "default broker",
-    "Failover time seen by a broker with default timeouts, ms",
-    "less",
-  ],
+  ["impatient broker", "Failover time seen by a broker with timeouts of 1 s, ms", "less"],
+  ["default broker", "Failover time seen by a broker with default timeouts, ms", "less"],
 ];
 
 /** The name of a metric in the samples, for one setting of the network. */

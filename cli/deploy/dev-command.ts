@@ -32,9 +32,26 @@ function runWranglerDev({ httpPort }: { readonly httpPort: number }): void {
   const args = [wrangler, "dev", "--ip", LOOPBACK, "--port", String(httpPort)];
   // The explorer runs SQL on the controllers without a token.
   const env = { ...process.env, X_LOCAL_EXPLORER: "false", CLOUDFLARE_CF_FETCH_ENABLED: "false" };
-  const stdio: StdioOptions = ["inherit", isJson() ? "pipe" : "inherit", "inherit"];
+  const stdio: StdioOptions = ["inherit", isJson() ? "pipe" : "inherit", "inherit", "ipc"];
   const child = withPrivateUmask(() => spawn(process.execPath, args, { env, stdio }));
   if (child.stdout) createInterface(child.stdout).on("line", logMessage);
+  // Wrangler sends one message on this channel, when its server is ready.
+  child.once("message", () => printNextSteps(`http://${LOOPBACK}:${httpPort}`));
   child.once("exit", (code) => process.exit(child.killed ? 0 : (code ?? 1)));
   void stopSignal().then(() => child.kill());
+}
+
+function printNextSteps(url: string): void {
+  const lines = [
+    "",
+    "To create a cluster, run this in a second terminal, in the same folder:",
+    "",
+    `  . ./${DEV_VARS}`,
+    `  curl ${url}/kafka/v3/clusters --json '{}' --oauth2-bearer $BOOTSTRAP_TOKEN`,
+    "",
+    "The response contains the access token of the cluster.",
+    `Next steps: docs/getting-started/http-walkthrough.md. API reference: ${url}/docs`,
+    "",
+  ];
+  for (const line of lines) logMessage(line);
 }

@@ -1,12 +1,12 @@
-/** The deployment of docs/operating/cloudflare.md as one Worker, under Wrangler and Miniflare. */
+/** One Worker under Wrangler and Miniflare: the requests of the README, the HTTP walkthrough, and the bridge of the Cloudflare guide. */
 
 import { execFileSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { buildBridge } from "../../tools/build/package.ts";
 import { ROUTES } from "../../workers/gateway/route-table.ts";
-import { quorate, runUntil, testFolder } from "../support/command.ts";
+import { runUntil, testFolder } from "../support/command.ts";
+import { examplesOf, GuideShell, replaced, stepsOf } from "./guide-shell.ts";
 import { startPrintedBroker } from "./printed-broker.ts";
 import { project, serve } from "./wrangler-project.ts";
 
@@ -39,8 +39,47 @@ async function scan(url: string): Promise<string[]> {
   return [...served].sort();
 }
 
-test("anonymous requests create no Durable Object; then one controller serves a stock broker through the bridge as one file", async () => {
-  const deployment = await serve(project(1), ["wrangler.toml"]);
+async function sendReadmeRequests(cwd: string, port: string): Promise<void> {
+  const shell = new GuideShell(onTestFinished);
+  await shell.run(`cd ${cwd}`);
+  const steps = stepsOf("README.md", { 8787: port });
+  expect(steps.filter(({ expected }) => expected !== undefined)).toHaveLength(3);
+  for (const step of steps) await shell.check(step);
+}
+
+/** Replaces what differs between runs: offsets, epochs, and the id of the active controller. */
+function masked(output: string): string {
+  return output.replaceAll(/(?<=(?:offset|epoch)":)\d+|(?<="leader_id":)[1-3]\b/g, "N");
+}
+
+async function takeWalkthrough(cwd: string, port: string): Promise<void> {
+  const shell = new GuideShell(onTestFinished);
+  await shell.run(`cd ${cwd}`);
+  const examples = examplesOf("docs/getting-started/http-walkthrough.md");
+  expect(examples.length).toBeGreaterThan(10);
+  for (const { command, output } of examples) {
+    const run = async () => masked(await shell.run(replaced(command, { 8787: port })));
+    // These commands have time limits of their own, which a busy machine can exceed.
+    if (/--max-time|quorum\/leader/.test(command))
+      await expect.poll(run, { message: command }).toBe(masked(output));
+    else expect(await run(), command).toBe(masked(output));
+  }
+}
+
+async function joinStockBroker(url: string, tokenFile: string): Promise<void> {
+  const cwd = testFolder();
+  await buildBridge(join(cwd, "bridge.cjs"));
+  const args = ["bridge.cjs", "--url", url, "--cluster", "stock", "--token-file", tokenFile];
+  const bridge = await runUntil(args, "Press Ctrl-C", { cwd });
+  const { session } = await startPrintedBroker(bridge.output(), cwd);
+  expect(await session.consume("orders", { group: "g", count: 10 })).toMatchObject({
+    consumed: 10,
+  });
+}
+
+test("anonymous requests create no Durable Object; then the documented requests get their responses, and one controller serves a stock broker through the bridge as one file", async () => {
+  const cwd = project(3);
+  const deployment = await serve(cwd, ["wrangler.toml"]);
   expect(await scan(deployment.url)).toEqual([
     "/",
     "/kafka/v3/clusters",
@@ -54,22 +93,11 @@ test("anonymous requests create no Durable Object; then one controller serves a 
   });
   expect(JSON.parse(document).openapi).toBe("3.1.0");
   expect(deployment.objects()).toEqual([]);
-  const env = deployment.createCluster();
+  const tokenFile = join(cwd, "bridge.token");
+  deployment.createCluster("stock", "--size", "1", "--bridge-token-file", tokenFile);
   expect(deployment.objects()).toEqual(["quorate"]);
 
-  const cwd = testFolder();
-  await buildBridge(join(cwd, "bridge.cjs"));
-  writeFileSync(
-    join(cwd, "token"),
-    quorate(["token", "create", "--principal", "Broker:bridge"], { env }).stdout,
-  );
-  const bridge = await runUntil(
-    ["bridge.cjs", "--url", deployment.url, "--token-file", "token"],
-    "Press Ctrl-C",
-    { cwd },
-  );
-  const { session } = await startPrintedBroker(bridge.output(), cwd);
-  expect(await session.consume("orders", { group: "g", count: 10 })).toMatchObject({
-    consumed: 10,
-  });
+  const { port } = new URL(deployment.url);
+  await sendReadmeRequests(cwd, port);
+  await Promise.all([takeWalkthrough(cwd, port), joinStockBroker(deployment.url, tokenFile)]);
 });

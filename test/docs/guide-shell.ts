@@ -47,6 +47,16 @@ export function stepsOf(
   });
 }
 
+/** The `sh` blocks of a document, each with the `text` or `json` block that directly follows it and shows its output. */
+export function examplesOf(
+  document: string,
+): { readonly command: string; readonly output: string }[] {
+  const blocks = readFileSync(join(ROOT, document), "utf8").matchAll(
+    /^```sh\n(.*?)\n```$(?:\n\n```(?:text|json)\n(.*?)\n```$)?/gms,
+  );
+  return [...blocks].map(([, command = "", output = ""]) => ({ command, output }));
+}
+
 export class GuideShell {
   readonly #input: NodeJS.WritableStream;
   readonly #lines: AsyncIterator<string>;

@@ -1,12 +1,9 @@
 /** The commands of docs/getting-started/kraft.md print the lines that the page shows. */
 
-import { readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 import { expect, test } from "vitest";
-import { ROOT, runUntil, startArguments } from "../support/command.ts";
-import { GuideShell } from "./guide-shell.ts";
-
-const EXAMPLE = /^```sh\n(.*?)\n```\n\n```text\n(.*?)\n```$/gms;
+import { runUntil, startArguments } from "../support/command.ts";
+import { examplesOf, GuideShell } from "./guide-shell.ts";
 
 /** The lines of an output without what differs between runs: ids, numbers, the width of columns, and the cause of an election. */
 function shapes(output: string): string[] {
@@ -27,10 +24,8 @@ test("the page about KRaft shows the output of its commands", async ({ onTestFin
   await shell.run("export PATH=$PWD/ops:$PATH");
   // `quorate demo` finds the brokers by their data folder.
   await shell.run(`cd ${dirname(data)} && ln -s ${data} .quorate-demo`);
-  const page = readFileSync(join(ROOT, "docs/getting-started/kraft.md"), "utf8");
-  const examples = [...page.matchAll(EXAMPLE)];
-  expect(examples).toHaveLength(page.split("```sh").length - 1);
-  for (const [, command = "", output = ""] of examples) {
+  for (const { command, output } of examplesOf("docs/getting-started/kraft.md")) {
+    expect(output, command).not.toBe("");
     // Every command can be repeated, and some show a change that takes seconds.
     await expect
       .poll(async () => shapes(await shell.run(command)), { message: command, interval: 500 })

@@ -50,9 +50,9 @@ export async function serve(cwd: string, configs: readonly string[]) {
       globSync("state/v3/do/*/*.sqlite", { cwd })
         .flatMap((path) => /([^/]+)-ControllerObject\/\w{64}\./.exec(path)?.[1] ?? [])
         .sort(),
-    createCluster: () => ({
-      ...env,
-      QUORATE_TOKEN: quorate(["cluster", "create", "--kafka-port", `${kafkaPort}`], { env }).stdout,
-    }),
+    createCluster(...args: readonly string[]) {
+      const command = ["cluster", "create", ...args, "--kafka-port", `${kafkaPort}`];
+      return { ...env, QUORATE_TOKEN: quorate(command, { env }).stdout };
+    },
   };
 }

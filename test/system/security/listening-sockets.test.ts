@@ -96,11 +96,12 @@ test("npm run dev serves the deployment under Miniflare; it and the bridge liste
   for (const name of ["cli", "host", "tools", "workers"])
     symlinkSync(join(ROOT, name), join(cwd, name));
   const [httpPort, kafkaPort] = [await freeTriple(), await freeTriple()];
-  const dev = await runUntil([MAIN, "dev", "--http-port", `${httpPort}`], "Ready on", {
+  const dev = await runUntil([MAIN, "dev", "--http-port", `${httpPort}`], "Next steps", {
     cwd,
     env: { WRANGLER_SEND_METRICS: "false" },
   });
   const url = `http://127.0.0.1:${httpPort}`;
+  expect(dev.output()).toContain(`curl ${url}/kafka/v3/clusters `);
   const target = ["--url", url, "--kafka-port", `${kafkaPort}`];
   const env = { QUORATE_TOKEN: quorate(["cluster", "create", ...target], { cwd }).stdout };
   const bridge = await runUntil([MAIN, "bridge", "--url", url], "Warning:", { env });
