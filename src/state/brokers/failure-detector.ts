@@ -220,10 +220,15 @@ export class FailureDetector {
     );
   }
 
+  /**
+   * Fetches alone prove nothing, because the next process of a dead broker fetches before it can register. A broker that has sent no
+   * heartbeat to this controller may have failed together with the previous one.
+   */
   #isOverdue(broker: BrokerState, nowMs: number): boolean {
     const fetchMs = this.contacts.lastFetchMs(broker.brokerId);
-    if (fetchMs !== null) return nowMs - fetchMs > MAX_FETCH_GAP_MS;
-    return nowMs - this.#sessions.lastContactMs(broker) > this.#config.brokerSessionTimeoutMs / 2;
+    if (fetchMs !== null && nowMs - fetchMs > MAX_FETCH_GAP_MS) return true;
+    const ageMs = this.#sessions.maxHeartbeatAgeMs(broker, nowMs);
+    return ageMs > this.#config.brokerSessionTimeoutMs / 2;
   }
 
   #distrust({ brokerId, epoch }: Disconnection, untilMs: number): void {

@@ -137,6 +137,36 @@ describe("closed connections", () => {
     expect(brokers.verdicts).toEqual([first, "102 several-brokers"]);
   });
 
+  test("a broker that crashes after another one was lost with the active controller is fenced last, as in Kafka", () => {
+    const brokers = new WatchedBrokers();
+    brokers.createTopic("pair", [[101, 102]]);
+    brokers.running.clear();
+    brokers.cluster.start(1);
+    brokers.cluster.runUntil(() => brokers.parts.leadership.isActive, "a controller is active");
+    for (const id of [101, 103]) brokers.connect(id);
+    brokers.pass(2500);
+    brokers.disconnect(101);
+    brokers.pass(11_000);
+    // After two unclean restarts the last leader is elected. That must not be 102, which may have lost its page cache.
+    expect([brokers.verdicts, brokers.topic("pair").partitions[0]?.lastKnownElr]).toEqual([
+      ["101 several-brokers", "102 session-expired", "101 session-expired"],
+      [101],
+    ]);
+  });
+
+  test("a crashed broker keeps its session while only the next process of another one fetches", () => {
+    const brokers = new WatchedBrokers();
+    brokers.running.delete(102);
+    for (let second = 0; second < 5; second++) {
+      brokers.fetch(102);
+      brokers.pass(1000);
+    }
+    brokers.fetch(102);
+    brokers.disconnect(101);
+    brokers.pass(1000);
+    expect(brokers.verdicts).toEqual(["101 several-brokers"]);
+  });
+
   test.each([2000, 1])(
     "a crashed broker keeps only the partitions without another leader until its session ends (work budget %i)",
     (workBudget) => {

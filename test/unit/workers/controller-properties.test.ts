@@ -1,0 +1,15 @@
+/** The defaults that depend on the host of a controller. */
+
+import { expect, test } from "vitest";
+import { controllerProperties, type Env } from "../../../workers/bindings/env.ts";
+
+const HOLD = "quorate.broker.silence.hold.ms";
+
+test.each([
+  ["on Cloudflare", {}, "900000"],
+  ["on Cloudflare with a configured value", { CONTROLLER_PROPERTIES: { [HOLD]: "0" } }, "0"],
+  ["under quorate start", { IS_SINGLE_PROCESS: "true" }, undefined],
+  ["under quorate controller", { CONTROLLER_ID: "1" }, undefined],
+])("only Cloudflare holds the fencing of silent brokers by default (%s)", (_, env, holdMs) => {
+  expect(controllerProperties(env as Env)[HOLD]).toBe(holdMs);
+});
