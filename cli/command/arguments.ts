@@ -73,9 +73,16 @@ export function dryRunOption(): Option {
   return new Option("--dry-run", "only check whether the change is valid");
 }
 
-/** `--url`, or else the variable QUORATE_URL. */
+/** `--url`, or else the variable QUORATE_URL, for the commands of a deployment on Cloudflare, which has one address. */
 export function urlOption(): Option {
   return new Option("--url <url>", "base URL of the gateway").env("QUORATE_URL").argParser(urlOf);
+}
+
+/** The same with one or more addresses. The value keeps the commas, as the client accepts it. */
+export function urlListOption(): Option {
+  return new Option("--url <url,...>", "base URL of the gateway, or of several for failover")
+    .env("QUORATE_URL")
+    .argParser((text) => text.split(",").map((url) => urlOf(url.trim())).join());
 }
 
 /** Adds `--cluster`, which turns the option `url` into the base URL of that cluster. */
@@ -87,7 +94,8 @@ export function withClusterOption(command: Command, { usesVariable = true } = {}
       const { url, cluster } = command.opts<{ url?: string; cluster?: string }>();
       if (!cluster) return;
       if (url === undefined) throw usageError("--cluster needs --url.");
-      command.setOptionValue("url", clusterUrl(url, cluster));
+      const urls = url.split(",").map((one) => clusterUrl(one, cluster));
+      command.setOptionValue("url", urls.join());
     });
 }
 
@@ -97,6 +105,7 @@ export function logOption(): Option {
 }
 
 export function urlOf(text: string): string {
+  if (text.includes(",")) throw new InvalidArgumentError("This command takes only one URL.");
   if (URL.canParse(text) && /^(http|ws)s?:/.test(text)) return text.replace(/^ws/, "http");
   throw new InvalidArgumentError("Expected an http, https, ws or wss URL.");
 }

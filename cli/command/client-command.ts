@@ -4,11 +4,12 @@ import type { Command } from "commander";
 import { explain } from "../../host/output/explain.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { accessTokenOf, withTokenOptions } from "./access-token.ts";
-import { urlOption, withClusterOption } from "./arguments.ts";
+import { urlListOption, withClusterOption } from "./arguments.ts";
 import { CommandError, exitWithError, requestErrorOf } from "./exit-status.ts";
 import { type Output, show } from "./output.ts";
 
 export interface GatewayOptions {
+  /** One or more, separated by commas. */
   readonly url: string;
   readonly tokenFile?: string;
 }
@@ -19,16 +20,19 @@ export const CONNECTION_OPTIONS = "Connection:";
 /** Short, because a user waits; a gateway without a leader responds after 5 s. */
 const TIMEOUT_MS = 15_000;
 const MAX_TRIES = 2;
+/** With several addresses, each attempt begins with a search, which takes 2 s if there is no leader. */
+const SEARCHES_MS = 5000;
 
 export function addClientCommand(parent: Command, name: string, description: string): Command {
   const command = parent.command(name).description(description).optionsGroup(CONNECTION_OPTIONS);
-  command.addOption(urlOption().default("http://127.0.0.1:8080"));
+  command.addOption(urlListOption().default("http://127.0.0.1:8080"));
   return withClusterOption(withTokenOptions(command)).optionsGroup("Options:");
 }
 
 export function clientOf({ url, tokenFile }: GatewayOptions): QuorateClient {
   const token = accessTokenOf(tokenFile);
-  return new QuorateClient({ url, token, timeoutMs: TIMEOUT_MS, maxTries: MAX_TRIES });
+  const timeoutMs = TIMEOUT_MS + (url.includes(",") ? SEARCHES_MS : 0);
+  return new QuorateClient({ url, token, timeoutMs, maxTries: MAX_TRIES });
 }
 
 /** Makes the action of a command. `action` gets a client, the arguments and the options. Its output is printed. */

@@ -1,7 +1,8 @@
 // `quorate doctor`: checks a running cluster, and says what to change.
 
 import { type Command, InvalidArgumentError } from "commander";
-import { integerOf, urlOf } from "../command/arguments.ts";
+import { baseUrlsOf } from "../../src/client/http/addresses.ts";
+import { integerOf } from "../command/arguments.ts";
 import { addClientCommand, clientOf, type GatewayOptions, run } from "../command/client-command.ts";
 import { show } from "../command/output.ts";
 import { collectFacts } from "./collect-facts.ts";
@@ -11,7 +12,6 @@ interface DoctorOptions extends GatewayOptions {
   readonly skip?: readonly CheckName[];
   readonly backup?: string;
   readonly maxBackupAge: number;
-  readonly otherUrl?: readonly string[];
 }
 
 /** A daily backup may be two hours late. */
@@ -34,23 +34,17 @@ export function addDoctorCommand(program: Command): void {
       integerOf,
       MAX_BACKUP_AGE_HOURS,
     )
-    .option(
-      "--other-url <url>",
-      "the gateway of another `quorate controller`, for its certificates; repeatable",
-      (text: string, before: readonly string[] = []) => [...before, urlOf(text)],
-    )
     .action(
       run(async (client, options: DoctorOptions) => {
-        const { url, otherUrl = [], skip } = options;
-        const facts = await collectFacts(
-          { url, client },
-          {
-            others: otherUrl.map((url) => ({ url, client: clientOf({ ...options, url }) })),
-            backupPath: options.backup,
-            maxBackupAgeMs: options.maxBackupAge * 3_600_000,
-          },
-        );
-        const report = reportOf(facts, skip);
+        // Certificates and metrics belong to one gateway, so each address gets a client that does not fail over.
+        const gatewayAt = (url: string) => ({ url, client: clientOf({ ...options, url }) });
+        const chosen = await client.gateway.url();
+        const facts = await collectFacts(gatewayAt(chosen), {
+          others: baseUrlsOf(options.url).filter((url) => url !== chosen).map(gatewayAt),
+          backupPath: options.backup,
+          maxBackupAgeMs: options.maxBackupAge * 3_600_000,
+        });
+        const report = reportOf(facts, options.skip);
         show({ value: report, lines: reportLines(report) });
         process.exitCode = EXIT_STATUS[report.status];
       }),

@@ -41,7 +41,7 @@ export function checkCertificates(facts: MeasuredFacts): Outcome {
   if (diagnostics.host === "machines" && unread.length > 0) {
     findings.push(
       unknown(
-        `A controller shows only its own certificates. Add --other-url for ${controllersText(unread)}.`,
+        `A controller shows only its own certificates. Add an address to --url for ${controllersText(unread)}.`,
       ),
     );
   }

@@ -37,7 +37,7 @@ function adviceFor(
         return "For a private certificate, set NODE_EXTRA_CA_CERTS.";
       if (message.includes("wrong version number"))
         return "This address does not use TLS. Try http://.";
-      return "Is a quorum running there? Use --url for another address.";
+      return "Is a quorum running there? Use --url for another address, or for several with commas.";
     case 400:
       return message.includes("All brokers are currently fenced")
         ? "The cluster has no broker that can take a replica. Start one, and retry when `quorate broker list` shows it as active."

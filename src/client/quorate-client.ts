@@ -26,10 +26,11 @@ import { TopicConfigsArea } from "./areas/topic-configs.ts";
 import { TopicsArea } from "./areas/topics.ts";
 import { Calls } from "./calls/calls.ts";
 import type { KafkaCaller } from "./generated/types.ts";
+import { baseUrlsOf, type Fetch } from "./http/addresses.ts";
 import type { ApiResponse } from "./http/api-response.ts";
 import type { CallOptions } from "./http/call-options.ts";
 import { clusterUrl } from "./http/cluster-path.ts";
-import { type Fetch, Transport } from "./http/transport.ts";
+import { Transport } from "./http/transport.ts";
 
 export type { AclDeletion, AclEntry, AclFilter } from "./areas/acls.ts";
 export type { LogFilter, RawLog } from "./areas/log.ts";
@@ -40,8 +41,11 @@ export type { ApiResponse } from "./http/api-response.ts";
 export type * from "./http/call-options.ts";
 
 export interface QuorateClientOptions {
-  /** The base URL of the gateway (http or https). */
-  readonly url: string;
+  /**
+   * The base URL of the gateway (http or https). With the URLs of several gateways of one cluster, as an array or separated by
+   * commas, the client fails over between them.
+   */
+  readonly url: string | readonly string[];
   /** The name of a cluster in a deployment with several. Default: the cluster at `url`. */
   readonly cluster?: string | undefined;
   /** An access token; not needed when authentication is off. */
@@ -98,7 +102,7 @@ export class QuorateClient {
 
   constructor(options: QuorateClientOptions) {
     const transport = new Transport({
-      baseUrl: clusterUrl(baseUrlOf(options.url), options.cluster),
+      baseUrls: baseUrlsOf(options.url).map((url) => clusterUrl(url, options.cluster)),
       token: options.token ?? null,
       // In browsers, fetch throws when it is called as a method of another object.
       fetch: options.fetch ?? ((url, init) => fetch(url, init)),
@@ -144,12 +148,4 @@ export class QuorateClient {
   caller(options: CallOptions = {}): Promise<ApiResponse<KafkaCaller>> {
     return this.#calls.call("getCaller", {}, options);
   }
-}
-
-function baseUrlOf(text: string): string {
-  const url = new URL(text);
-  if (url.protocol !== "http:" && url.protocol !== "https:") {
-    throw new TypeError(`Cannot use the URL ${text}: it must begin with http:// or https://.`);
-  }
-  return `${url.origin}${url.pathname.replace(/\/+$/, "")}`;
 }

@@ -6,6 +6,11 @@ import type { CallOptions } from "../http/call-options.ts";
 import { Area } from "./area.ts";
 
 export class GatewayArea extends Area {
+  /** The base URL of the gateway that the client uses now. With several addresses, this can change after any failure. */
+  url(): Promise<string> {
+    return this.calls.baseUrl();
+  }
+
   isAlive(options: CallOptions = {}): Promise<ApiResponse<Health>> {
     return this.calls.call("isAlive", {}, options);
   }

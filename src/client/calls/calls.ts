@@ -99,6 +99,10 @@ export class Calls {
     return this.#transport.open(operationOf(id), full, options);
   }
 
+  baseUrl(): Promise<string> {
+    return this.#transport.baseUrl();
+  }
+
   /** The cluster id from the options; otherwise it is requested once. */
   async clusterId(options: CallOptions = {}): Promise<string> {
     if (this.#clusterId !== null) return this.#clusterId;

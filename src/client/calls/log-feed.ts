@@ -16,6 +16,8 @@ type OpenFeed = (from: {
 
 /** The gateway sends at least a comment every 10 s. */
 const SILENCE_MS = 30_000;
+/** After this time without an event, the client checks whether another gateway should serve the feed. */
+const STALL_MS = 5000;
 const PAUSE_MS = 1000;
 const MAX_PAUSE_MS = 10_000;
 
@@ -54,6 +56,7 @@ async function* recordsOf(
 ): AsyncGenerator<LogRecord, void, undefined> {
   const parser = new EventStreamParser();
   const chunks = chunksOf(stream, SILENCE_MS);
+  void endWhenSuperseded(stream, feed);
   try {
     for (let chunk = await nextOf(chunks); chunk !== null; chunk = await nextOf(chunks)) {
       for (const { id, data } of parser.push(chunk)) {
@@ -67,6 +70,17 @@ async function* recordsOf(
   } finally {
     stream.timer.end();
     await chunks.return();
+  }
+}
+
+/** A gateway that is cut off from the quorum keeps its stream open and sends only comments, so the stream itself never fails. */
+async function endWhenSuperseded({ timer, isSuperseded }: OpenResponse, feed: Feed): Promise<void> {
+  if (isSuperseded === null) return;
+  for (;;) {
+    const { lastSeen } = feed;
+    await sleep(STALL_MS, timer.signal);
+    if (timer.signal.aborted) return;
+    if (feed.lastSeen === lastSeen && (await isSuperseded())) timer.end();
   }
 }
 

@@ -38,3 +38,14 @@ export class AbortTimer {
 
 /** A longer setTimeout fires at once. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
+
+/** Settles like the promise, or rejects when the signal aborts. */
+export function abortable<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const onAbort = (): void => reject(signal.reason);
+    const end = (): void => signal.removeEventListener("abort", onAbort);
+    signal.addEventListener("abort", onAbort);
+    if (signal.aborted) onAbort();
+    promise.then(resolve, reject).finally(end);
+  });
+}

@@ -1,5 +1,6 @@
 /** Reads a response body as a stream. */
 
+import { abortable } from "./abort-timer.ts";
 import type { OpenResponse } from "./transport.ts";
 
 /** Yields the chunks of a body. Throws when the connection fails, and when no bytes arrive for `silenceMs`. */
@@ -12,6 +13,7 @@ export async function* chunksOf(
   try {
     for (;;) {
       timer.restart(silenceMs);
+      // Not every implementation of fetch applies the request's signal to the body.
       const { done, value } = await abortable(reader.read(), timer.signal);
       // The time for which the consumer processes a chunk does not count.
       timer.stop();
@@ -23,15 +25,4 @@ export async function* chunksOf(
     // Fails when the abort of the request has already closed the body.
     await reader.cancel().catch(() => undefined);
   }
-}
-
-/** Rejects when the signal aborts. Not every implementation of fetch applies the request's signal to the body. */
-function abortable<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const onAbort = (): void => reject(signal.reason);
-    const end = (): void => signal.removeEventListener("abort", onAbort);
-    signal.addEventListener("abort", onAbort);
-    if (signal.aborted) onAbort();
-    promise.then(resolve, reject).finally(end);
-  });
 }

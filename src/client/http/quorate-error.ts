@@ -92,13 +92,17 @@ export function invalidRequest(why: string, cause?: unknown): QuorateError {
   return new QuorateError(message, { status: null, errorCode: null, cause });
 }
 
-/** The error for a missing or incomplete response. */
-export function unreachable(cause: unknown, url: string, isChange: boolean): QuorateError {
-  return new QuorateError(`Cannot reach ${new URL(url).origin}: ${reasonOf(cause)}`, {
+/** The error for missing or incomplete responses, with the reason for each address that was tried. */
+export function unreachable(
+  failures: readonly { readonly url: string; readonly cause: unknown }[],
+  isChange: boolean,
+): QuorateError {
+  const reasons = failures.map(({ url, cause }) => `${new URL(url).origin}: ${reasonOf(cause)}`);
+  return new QuorateError(`Cannot reach ${reasons.join("; ")}`, {
     status: null,
     errorCode: null,
     isOutcomeUnknown: isChange,
-    cause,
+    cause: failures[0]?.cause,
   });
 }
 

@@ -1,18 +1,16 @@
-/** Sends requests, with timeouts and retries. */
+/** Sends requests, with timeouts, retries and failover. */
 
-import { AbortTimer } from "./abort-timer.ts";
+import { AbortTimer, abortable } from "./abort-timer.ts";
+import { Addresses, type Fetch } from "./addresses.ts";
 import { type ApiResponse, apiResponseOf } from "./api-response.ts";
 import { backoffMs, sleep } from "./backoff.ts";
 import type { CallOptions } from "./call-options.ts";
 import type { Operation, RequestParts } from "./operation.ts";
 import { errorOf, invalidRequest, QuorateError, unreachable } from "./quorate-error.ts";
 
-/** The part of the fetch API that the client uses. */
-export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
-
 interface TransportOptions {
-  /** The URL of the gateway, to which paths are appended. */
-  readonly baseUrl: string;
+  /** The URLs of the gateways, to which paths are appended. */
+  readonly baseUrls: readonly string[];
   readonly token: string | null;
   readonly fetch: Fetch;
   /** The time for all attempts of a call. */
@@ -26,15 +24,22 @@ interface TransportOptions {
 export interface OpenResponse {
   readonly response: Response;
   readonly timer: AbortTimer;
+  /** Whether the client now prefers another gateway, which is ready. Null if there is only one address. */
+  readonly isSuperseded: (() => Promise<boolean>) | null;
 }
+
+type Outcome<T> = { readonly value: T } | { readonly error: QuorateError; readonly isSent: boolean };
 
 interface Request {
   readonly operation: Operation;
-  readonly url: string;
+  /** The path and the query. */
+  readonly target: string;
   readonly init: RequestInit;
   /** Additional time for the gateway to respond. */
   readonly waitMs: number;
   readonly maxTries: number;
+  /** Whether the address in use is probed again first, because a failure there would be final or take long. */
+  readonly mustConfirm: boolean;
 }
 
 const UNAVAILABLE = 503;
@@ -44,9 +49,16 @@ const PROXY_ERRORS = [502, 504];
 
 export class Transport {
   readonly #options: TransportOptions;
+  readonly #addresses: Addresses;
 
   constructor(options: TransportOptions) {
     this.#options = options;
+    this.#addresses = new Addresses(options.baseUrls, options.fetch, options.tryTimeoutMs);
+  }
+
+  /** The base URL to which the next request goes. */
+  async baseUrl(): Promise<string> {
+    return this.#addresses.known(false) ?? (await this.#addresses.search()).url;
   }
 
   /** Makes a call. `take` reads the body; an error while reading counts as a failed attempt. */
@@ -72,7 +84,8 @@ export class Transport {
     input: RequestParts,
     options: CallOptions,
   ): Promise<OpenResponse> {
-    const request = { ...this.#request(operation, input), maxTries: Number.POSITIVE_INFINITY };
+    const stream = { maxTries: Number.POSITIVE_INFINITY, mustConfirm: true };
+    const request = { ...this.#request(operation, input), ...stream };
     return this.#withRetries(request, options, async (opened) => opened);
   }
 
@@ -84,46 +97,72 @@ export class Transport {
     const deadlineMs = performance.now() + timeoutMs + request.waitMs;
     let isLost = false;
     for (let tries = 1; ; tries += 1) {
+      signal?.throwIfAborted();
+      const base =
+        this.#addresses.known(request.mustConfirm) ?? (await this.#search(signal, deadlineMs));
       const leftMs = deadlineMs - performance.now();
-      const outcome = await this.#attempt(request, signal, { leftMs, use });
+      const outcome: Outcome<T> =
+        typeof base === "string"
+          ? await this.#attempt(request, signal, { base, leftMs, use })
+          : { error: base, isSent: false };
       if ("value" in outcome) return outcome.value;
       const error: QuorateError = isLost ? outcome.error.withUnknownOutcome() : outcome.error;
       isLost = error.isOutcomeUnknown;
       const delayMs = Math.max(backoffMs(tries), error.retryAfterMs ?? 0);
       const isLate = performance.now() + delayMs >= deadlineMs;
       const isLast = tries >= request.maxTries || isLate;
-      if (isLast || !mayRetry(request.operation, error)) throw error;
+      if (isLast || (outcome.isSent && !mayRetry(request.operation, error))) throw error;
       await sleep(delayMs, signal);
     }
   }
 
+  /** The base URL of a gateway that responds, or the error if there is none. */
+  async #search(signal: AbortSignal | undefined, deadlineMs: number): Promise<string | QuorateError> {
+    const timer = new AbortTimer(signal);
+    timer.restart(deadlineMs - performance.now());
+    try {
+      return (await abortable(this.#addresses.search(), timer.signal)).url;
+    } catch (cause) {
+      signal?.throwIfAborted();
+      if (cause instanceof QuorateError) return cause;
+      const failures = this.#addresses.all.map((url) => ({ url, cause }));
+      return unreachable(failures, false);
+    } finally {
+      timer.end();
+    }
+  }
+
   async #attempt<T>(
-    { operation, url, init, waitMs }: Request,
+    { operation, target, init, waitMs }: Request,
     signal: AbortSignal | undefined,
-    {
-      leftMs,
-      use,
-    }: { readonly leftMs: number; readonly use: (opened: OpenResponse) => Promise<T> },
-  ): Promise<{ readonly value: T } | { readonly error: QuorateError }> {
-    signal?.throwIfAborted();
+    { base, leftMs, use }: { base: string; leftMs: number; use: (opened: OpenResponse) => Promise<T> },
+  ): Promise<Outcome<T>> {
     const isChange = operation.method !== "GET";
     const isRepeatable = operation.retryOn === "any-error";
     const timer = new AbortTimer(signal);
     timer.restart(isRepeatable ? Math.min(this.#options.tryTimeoutMs + waitMs, leftMs) : leftMs);
     try {
-      const response = await this.#options.fetch(url, { ...init, signal: timer.signal });
-      if (response.ok) return { value: await use({ response, timer }) };
+      const response = await this.#options.fetch(base + target, { ...init, signal: timer.signal });
+      const isSuperseded = this.#addresses.all.length > 1 ? () => this.#isSuperseded(base) : null;
+      if (response.ok) return { value: await use({ response, timer, isSuperseded }) };
       const error = await errorOf(response, isChange);
       timer.end();
-      return { error };
+      if (response.status >= 500) this.#addresses.markFailed(base);
+      return { error, isSent: true };
     } catch (thrown) {
       // After an abort, some implementations of fetch throw another error than the signal's reason.
       const reason: unknown = timer.signal.aborted ? timer.signal.reason : thrown;
       timer.end();
       signal?.throwIfAborted();
       if (thrown instanceof QuorateError) throw thrown;
-      return { error: unreachable(reason, url, isChange) };
+      this.#addresses.markFailed(base);
+      return { error: unreachable([{ url: base, cause: reason }], isChange), isSent: true };
     }
+  }
+
+  async #isSuperseded(base: string): Promise<boolean> {
+    const choice = await this.#addresses.search().catch(() => null);
+    return choice?.isReady === true && choice.url !== base;
   }
 
   /** Builds the request. Throws when it is invalid, which a retry would not change. */
@@ -144,9 +183,10 @@ export class Transport {
       headers.set("Content-Type", "application/json");
       init.body = JSON.stringify(input.body);
     }
-    const url = `${this.#options.baseUrl}${pathOf(operation, input)}${queryOf(input)}`;
+    const target = `${pathOf(operation, input)}${queryOf(input)}`;
+    const mustConfirm = operation.retryOn !== "any-error";
     const { maxTries } = this.#options;
-    return { operation, url, init, waitMs: input.waitMs ?? 0, maxTries };
+    return { operation, target, init, waitMs: input.waitMs ?? 0, maxTries, mustConfirm };
   }
 }
 

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { MAIN } from "../../../harness/command.ts";
 import { Quorate } from "../../../harness/quorate.ts";
 import type { LogRecord } from "../../../src/client/generated/types.ts";
+import { QuorateClient } from "../../../src/client/quorate-client.ts";
 
 let quorate: Quorate;
 
@@ -81,7 +82,32 @@ test("quorate status prints the state of the quorum, or one line when the gatewa
     code: 69,
     stdout: "",
     stderr: expect.stringMatching(
-      /^Cannot reach http:\/\/127\.0\.0\.1:1: .*Use --url for another address\.\n$/,
+      /^Cannot reach http:\/\/127\.0\.0\.1:1: .*Use --url for another address, or for several with commas\.\n$/,
     ),
+  });
+});
+
+test("the client and the command line continue at another address while a controller is down", async () => {
+  const leaderId = await quorate.activeId();
+  const ids = [leaderId, ...[1, 2, 3].filter((id) => id !== leaderId)];
+  const url = ids.map((id) => quorate.controller(id).baseUrl).join();
+  const client = new QuorateClient({ url });
+  const { offset } = await client.topicConfigs.set("t-0", "retention.ms", "1");
+  const feed = client.log.feed({ from: (offset ?? 0) + 1, types: ["REMOVE_TOPIC_RECORD"] });
+  await client.topics.delete("t-1");
+  const before = await feed.next();
+  const used = await client.gateway.url();
+  await quorate.controllers.find(({ baseUrl }) => baseUrl === used)?.kill();
+  await client.topics.delete("t-2");
+  const after = await feed.next();
+  await feed.return();
+  expect([before, after].map(({ value }) => value?.topic_name)).toEqual(["t-1", "t-2"]);
+
+  const command = ["--disable-warning=ExperimentalWarning", MAIN, "status"];
+  const env = { ...process.env, QUORATE_URL: url };
+  // 2 is the status of a quorum that works with a controller missing.
+  await expect(promisify(execFile)(process.execPath, command, { env })).rejects.toMatchObject({
+    code: 2,
+    stdout: expect.stringContaining(`Cluster             ${quorate.clusterId}\n`),
   });
 });

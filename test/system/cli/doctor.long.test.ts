@@ -76,7 +76,7 @@ test("quorate doctor finds the mistakes of controllers on machines, and exits wi
   };
   await expect.poll(() => quorate(["status"], { env }).status).toBe(0);
   expect(quorate(["backup", join(folder, "first.backup")], { env }).status).toBe(0);
-  const others = urls.slice(1).flatMap((url) => ["--other-url", url]);
+  const others = ["--url", urls.join()];
   await expect
     .poll(() => {
       const report = doctor([], "--backup", folder, ...others);

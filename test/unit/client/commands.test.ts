@@ -107,7 +107,7 @@ test("a failed command prints one line with the error, advice and the request id
   const once = { maxTries: 1 };
   const unreachable = new FakeGateway().give(lost).client(once);
   expect(await explained(listTopics(unreachable))).toBe(
-    "Cannot reach http://gateway.test: connect ECONNREFUSED. Is a quorum running there? Use --url for another address.",
+    "Cannot reach http://gateway.test: connect ECONNREFUSED. Is a quorum running there? Use --url for another address, or for several with commas.",
   );
   expect(await explained(createToken(unreachable, {}))).toContain(
     "The change may have been applied. Check before retrying.",

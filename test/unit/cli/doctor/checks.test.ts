@@ -268,7 +268,7 @@ test("certificates do not pass while those of a voter were not read", () => {
     check("certificates", { diagnostics, certificates: { found, controllerIds: [2] } }),
   ).toEqual([
     "unknown",
-    "A controller shows only its own certificates. Add --other-url for controllers 1, 3.",
+    "A controller shows only its own certificates. Add an address to --url for controllers 1, 3.",
   ]);
   const failed = { found: [new Missing("Refused.")], controllerIds: [] };
   expect(check("certificates", { certificates: failed })).toEqual(["unknown", "Refused."]);
