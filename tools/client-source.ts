@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { createRequire } from "node:module";
 import { openApiDocument } from "../workers/gateway/docs/openapi.ts";
 import { DEPLOYMENT_ROUTES } from "../workers/registry/deployment-routes.ts";
+import { recordSource } from "./record-source.ts";
 
 interface Schema {
   readonly $ref?: string;
@@ -38,6 +39,16 @@ export interface Document {
 
 const HEADER =
   "// Generated from the gateway's OpenAPI document by `npm run generate`. Do not edit.";
+const UNTYPED_RECORD =
+  "A LogRecord whose data is not narrowed by its type, for code that treats all types alike.";
+const TYPED_RECORD = `import type { LogRecordData } from "./records.ts";
+
+export type LogRecordType = keyof LogRecordData;
+
+/** A record of the metadata log. A check of its type narrows its data. */
+export type LogRecord<T extends LogRecordType = LogRecordType> = {
+  [K in T]: Omit<UntypedLogRecord, "type" | "data"> & { readonly type: K; readonly data: LogRecordData[K] };
+}[T];`;
 const JSON_TYPE = "application/json";
 
 /** The files of src/client/generated, by name. */
@@ -59,9 +70,16 @@ export function clientSource(): Readonly<Record<string, string>> {
   const schemas = Object.entries(components.schemas)
     // The client turns error responses into a QuorateError.
     .filter(([name]) => name !== "Error")
-    .map(([name, schema]) => declaration(name, typeOf(schema), schema.description));
+    .map(([name, schema]) =>
+      name === "LogRecord"
+        ? declaration("UntypedLogRecord", typeOf(schema), UNTYPED_RECORD)
+        : declaration(name, typeOf(schema), schema.description),
+    );
   return {
-    "types.ts": formatted([HEADER, ...schemas, ...requestTypes(operations)].join("\n\n")),
+    "records.ts": formatted(recordSource()),
+    "types.ts": formatted(
+      [HEADER, TYPED_RECORD, ...schemas, ...requestTypes(operations)].join("\n\n"),
+    ),
     "operations.ts": formatted(`${HEADER}
 
 import type { Endpoint } from "../http/operation.ts";

@@ -61,6 +61,20 @@ export function integerOf(text: string): number {
   throw new InvalidArgumentError("Expected a non-negative integer.");
 }
 
+/** The help of an argument that `partitionOf` reads. */
+export const TOPIC_OR_PARTITION = "name of the topic, or a partition such as orders/3";
+
+/** Accepts `orders 3`, and `orders/3` as commands print it. No topic name has a slash. */
+export function partitionOf(
+  name: string,
+  index: number | undefined,
+): [topic: string, index: number | undefined] {
+  const [, topic, digits] = /^(.+)\/(\d{1,10})$/.exec(name) ?? [];
+  if (topic === undefined) return [name, index];
+  if (index !== undefined) throw usageError(`${name} already names a partition. Omit ${index}.`);
+  return [topic, Number(digits)];
+}
+
 /** Returns the parser of an integer from 1 to `max`. */
 export function countUpTo(max: number): (text: string) => number {
   return (text) => {
@@ -82,7 +96,12 @@ export function urlOption(): Option {
 export function urlListOption(): Option {
   return new Option("--url <url,...>", "base URL of the gateway, or of several for failover")
     .env("QUORATE_URL")
-    .argParser((text) => text.split(",").map((url) => urlOf(url.trim())).join());
+    .argParser((text) =>
+      text
+        .split(",")
+        .map((url) => urlOf(url.trim()))
+        .join(),
+    );
 }
 
 /** Adds `--cluster`, which turns the option `url` into the base URL of that cluster. */

@@ -2,7 +2,7 @@
 
 import { printable, tableLines } from "../../host/output/table.ts";
 import { logJson } from "../../src/base/log-json.ts";
-import type { HistoryEntry, QuorateClient } from "../../src/client/quorate-client.ts";
+import type { HistoryEntry, MetadataItem, QuorateClient } from "../../src/client/quorate-client.ts";
 import { isUnrecorded, requestReason } from "../../src/client/sentences/causes.ts";
 import { changeLine } from "../../src/client/sentences/changes.ts";
 import {
@@ -142,7 +142,8 @@ export async function* diffLines(
   const to = await resolveMoment(client, toMoment);
   if (!json) yield `From ${from.text} to ${to.text}`;
   const totals = { ADDED: 0, REMOVED: 0, CHANGED: 0 };
-  const types = type?.map((name) => name.toUpperCase());
+  // The gateway refuses unknown types, and lists the valid ones.
+  const types = type?.map((name) => name.toUpperCase() as MetadataItem["type"]);
   for await (const change of client.history.diff(from.offset, to.offset, { types })) {
     totals[change.change] += 1;
     yield json ? logJson(change) : printable(changeLine(change));

@@ -2,13 +2,13 @@
 
 import { type Command, Option } from "commander";
 import { UNKNOWN_TOPIC } from "../../host/output/explain.ts";
-import type { QuorateClient } from "../../src/client/quorate-client.ts";
-import { integerOf } from "./arguments.ts";
+import type { LogRecordType, QuorateClient } from "../../src/client/quorate-client.ts";
+import { integerOf, partitionOf, TOPIC_OR_PARTITION } from "./arguments.ts";
 import { addClientCommand, run } from "./client-command.ts";
 import { requestErrorOf } from "./exit-status.ts";
 import { diffLines, explainPartition, explainVoters, type WhyOptions } from "./history.ts";
 import { logLines } from "./log.ts";
-import { MOMENT_FORMS, type Moment, momentOf } from "./moment.ts";
+import { firstOffsetFrom, MOMENT_FORMS, type Moment, momentOf } from "./moment.ts";
 import { isJson, note, show, write } from "./output.ts";
 import { EXIT_STATUS } from "./quorum-health.ts";
 import { readPastStatus, readStatus, statusOutput } from "./status.ts";
@@ -23,7 +23,7 @@ interface StatusOptions {
 interface LogOptions {
   readonly records?: boolean;
   readonly follow: boolean;
-  readonly from?: number;
+  readonly from?: Moment;
   readonly type?: string[];
   readonly topic?: string;
   readonly broker?: number;
@@ -46,9 +46,9 @@ export function addInspectionCommands(program: Command): void {
     .option("--records", "print the individual records instead of sentences")
     .option("--follow", "keep printing records as they are committed", false)
     .option(
-      "--from <offset>",
-      "first offset to print (default: the start of the log, or its end with --follow)",
-      integerOf,
+      "--from <moment>",
+      `where to begin: ${MOMENT_FORMS} (default: the start of the log, or its end with --follow)`,
+      momentOf,
     )
     .option("--type <types>", "only records of these types, separated by commas", listOf)
     .option("--topic <name>", "only records about this topic")
@@ -63,7 +63,7 @@ function addHistoryCommands(program: Command): void {
     "why",
     "explain why a partition has its leader, or how the quorum got its voters",
   )
-    .argument("<topic>", "name of the topic; `voters` without a partition for the quorum")
+    .argument("<topic>", `${TOPIC_OR_PARTITION}; \`voters\` for the quorum`)
     .argument("[partition]", "index of the partition", integerOf)
     .option("--at <moment>", `explain an earlier state: ${MOMENT_FORMS}`, momentOf)
     .option("--limit <count>", "number of changes to print", integerOf, 10)
@@ -77,11 +77,12 @@ function addHistoryCommands(program: Command): void {
 
 function why(
   client: QuorateClient,
-  topic: string,
-  partition: number | undefined,
+  name: string,
+  index: number | undefined,
   options: WhyOptions,
   command: Command,
 ) {
+  const [topic, partition] = partitionOf(name, index);
   if (partition !== undefined) return explainPartition(client, topic, partition, options);
   if (topic !== "voters") command.error("error: missing required argument 'partition'");
   return explainVoters(client, options);
@@ -116,7 +117,10 @@ async function watchStatus(client: QuorateClient): Promise<void> {
 async function printLog(client: QuorateClient, options: LogOptions): Promise<void> {
   const stop = new AbortController();
   for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => stop.abort());
-  const { follow, records, from, type: types, topic, broker } = options;
+  const { follow, records, topic, broker } = options;
+  const from = options.from && (await firstOffsetFrom(client, options.from));
+  // The gateway refuses unknown types, and lists the valid ones.
+  const types = options.type?.map((name) => name.toUpperCase() as LogRecordType);
   const json = isJson();
   const logOptions = { follow, records, json, from, types, topic, broker, signal: stop.signal };
   const check = topic === undefined ? null : noteUnknownTopic(client, topic, stop.signal);

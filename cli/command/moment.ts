@@ -54,6 +54,18 @@ export async function resolveMoment(
   };
 }
 
+/** The offset of the first record at or after a moment. A time before the log stands for its start. */
+export async function firstOffsetFrom(
+  client: QuorateClient,
+  { offset, timestampMs }: Moment,
+): Promise<number> {
+  if (offset !== undefined) return offset;
+  const earlier = timestampMs === undefined ? {} : { timestampMs: Math.max(timestampMs - 1, 0) };
+  const { value: batch } = await client.log.batch(earlier);
+  const isBeforeLog = timestampMs !== undefined && batch.timestamp_ms >= timestampMs;
+  return isBeforeLog ? batch.log_start_offset : batch.last_offset + 1;
+}
+
 export function timeText(timestampMs: number): string {
   return new Date(timestampMs).toISOString();
 }

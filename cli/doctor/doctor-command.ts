@@ -40,7 +40,9 @@ export function addDoctorCommand(program: Command): void {
         const gatewayAt = (url: string) => ({ url, client: clientOf({ ...options, url }) });
         const chosen = await client.gateway.url();
         const facts = await collectFacts(gatewayAt(chosen), {
-          others: baseUrlsOf(options.url).filter((url) => url !== chosen).map(gatewayAt),
+          others: baseUrlsOf(options.url)
+            .filter((url) => url !== chosen)
+            .map(gatewayAt),
           backupPath: options.backup,
           maxBackupAgeMs: options.maxBackupAge * 3_600_000,
         });

@@ -8,7 +8,11 @@ import type {
   QuorateClient,
 } from "../../src/client/quorate-client.ts";
 import { configText } from "../../src/client/sentences/words.ts";
-import { brokerConfigType } from "../../src/state/configs/broker-config.ts";
+import {
+  brokerConfigType,
+  dynamicBrokerConfigNames,
+} from "../../src/state/configs/broker-config.ts";
+import { suggestion } from "../../src/state/configs/similar-names.ts";
 import { parseProperties } from "../../src/state/java/java-properties.ts";
 import { addConfig, dryRunOption, integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
@@ -173,7 +177,10 @@ function brokerNotes(names: readonly string[]): string[] {
   return [
     ...names
       .filter((name) => brokerConfigType(name) === null)
-      .map((name) => `Warning: Kafka defines no broker config ${name}.`),
-    "Controllers do not validate the configs of brokers. Check the log of a broker for errors.",
+      .map(
+        (name) =>
+          `Warning: Kafka defines no broker config ${name}.${suggestion(name, dynamicBrokerConfigNames())}`,
+      ),
+    "A broker can still reject a value when it applies it. Check its log for errors.",
   ];
 }

@@ -6,7 +6,7 @@ import type {
   KafkaElectionResultList,
   QuorateClient,
 } from "../../src/client/quorate-client.ts";
-import { integerOf } from "../command/arguments.ts";
+import { integerOf, partitionOf, TOPIC_OR_PARTITION } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
 import { listOutput, type Output } from "../command/output.ts";
@@ -21,11 +21,12 @@ export function addElectionCommands(program: Command): void {
     "preferred",
     "move leadership back to the preferred (first) replica, if it is in sync",
   )
-    .argument("[topic]", "name of the topic (default: all topics)")
+    .argument("[topic]", `${TOPIC_OR_PARTITION} (default: all topics)`)
     .argument("[partition]", "index of the partition (default: all)", integerOf)
     .action(
       run(async (client, topic: string | undefined, index: number | undefined) => {
-        const partitions = topic === undefined ? null : await partitionsOf(client, topic, index);
+        const partitions =
+          topic === undefined ? null : await partitionsOf(client, ...partitionOf(topic, index));
         return elect(client, { election_type: "PREFERRED", partitions });
       }),
     );
@@ -34,12 +35,12 @@ export function addElectionCommands(program: Command): void {
     "unclean",
     "elect an out-of-sync replica as leader of offline partitions; this can lose messages",
   )
-    .argument("<topic>", "name of the topic")
+    .argument("<topic>", TOPIC_OR_PARTITION)
     .argument("[partition]", "index of the partition (default: all)", integerOf)
     .addOption(yesOption())
     .action(
       run(async (client, topic: string, index: number | undefined, options: ConfirmOptions) => {
-        const partitions = await partitionsOf(client, topic, index);
+        const partitions = await partitionsOf(client, ...partitionOf(topic, index));
         const name = index === undefined ? topic : `${topic}/${index}`;
         await confirm(options, `An unclean election can lose acknowledged messages of ${name}.`);
         return elect(client, { election_type: "UNCLEAN", partitions });

@@ -1,6 +1,7 @@
 // `quorate rebalance` and `quorate reassignment`: move replicas, and control the operation that moves them.
 
 import type { Command } from "commander";
+import { UNKNOWN_TOPIC } from "../../host/output/explain.ts";
 import type {
   KafkaPartition,
   KafkaReassignment,
@@ -8,10 +9,10 @@ import type {
 } from "../../src/client/quorate-client.ts";
 import { operationTitle, rateText } from "../../src/client/sentences/operations.ts";
 import { counted, duration } from "../../src/client/sentences/words.ts";
-import { integerOf } from "../command/arguments.ts";
+import { integerOf, partitionOf, TOPIC_OR_PARTITION } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
-import { usageError } from "../command/exit-status.ts";
+import { requestErrorOf, usageError } from "../command/exit-status.ts";
 import { changeOutput, listOutput, note, type Output, report } from "../command/output.ts";
 import { assignmentFile, readAssignmentFile } from "./assignment-file.ts";
 import { operationLines } from "./operation-lines.ts";
@@ -49,7 +50,7 @@ export function addReassignmentCommands(program: Command): void {
     .argument("<size>", RATE_HELP, rateOf)
     .action(run(setRate));
   add("cancel", "cancel the running operation, or the reassignment of one partition")
-    .argument("[topic]", "name of the topic; omit it to cancel the running operation")
+    .argument("[topic]", `${TOPIC_OR_PARTITION}; omit it to cancel the running operation`)
     .argument("[partition]", "index of the partition", integerOf)
     .action(run(cancel));
   add("export", "print the current replicas in the format of kafka-reassign-partitions.sh")
@@ -58,8 +59,9 @@ export function addReassignmentCommands(program: Command): void {
   withExecuteOptions(add("apply", "reassign partitions as listed in a JSON file"))
     .argument("<file>", "JSON in the format of kafka-reassign-partitions.sh")
     .action(run(applyFile));
-  add("start <topic>", "reassign one partition to other brokers, without a throttle")
-    .argument("<partition>", "index of the partition", integerOf)
+  add("start", "reassign one partition to other brokers, without a throttle")
+    .argument("<topic>", TOPIC_OR_PARTITION)
+    .argument("[partition]", "index of the partition", integerOf)
     .requiredOption(
       "--replicas <id,...>",
       "all brokers of the partition; the first is the preferred leader",
@@ -120,20 +122,25 @@ async function setRate(client: QuorateClient, bytesPerSecond: number): Promise<O
 
 async function cancel(
   client: QuorateClient,
-  topic: string | undefined,
-  partition: number | undefined,
+  name: string | undefined,
+  index: number | undefined,
 ): Promise<Output> {
-  if (topic === undefined) {
+  if (name === undefined) {
     const { value } = await client.operations.cancel();
     return changeOutput(
       `Cancelled the ${operationTitle(value)}. Finished moves stay, and those in progress are reverted where that is safe.`,
       value,
     );
   }
+  const [topic, partition] = partitionOf(name, index);
   if (partition === undefined)
     throw usageError(
       "Pass both a topic and a partition to cancel one reassignment, or neither to cancel the running operation.",
     );
+  // For an unknown partition, the error of this read names the existing ones. Its other errors must not prevent the change.
+  await client.partitions.get(topic, partition).catch((error: unknown) => {
+    if (requestErrorOf(error)?.errorCode === UNKNOWN_TOPIC) throw error;
+  });
   await client.reassignments.cancel(topic, partition);
   const fields = { topic_name: topic, partition_id: partition };
   return changeOutput(`Cancelled the reassignment of ${topic}/${partition}.`, fields);
@@ -194,10 +201,12 @@ async function applyFile(
 
 export async function startReassignment(
   client: QuorateClient,
-  topic: string,
-  partition: number,
+  name: string,
+  index: number | undefined,
   { replicas, yes }: ConfirmOptions & { readonly replicas: readonly number[] },
 ): Promise<Output> {
+  const [topic, partition] = partitionOf(name, index);
+  if (partition === undefined) throw usageError(`Name a partition, such as ${topic}/0.`);
   const { value } = await client.partitions.get(topic, partition);
   const before = settledReplicas(value);
   if (replicas.length < before.length) {

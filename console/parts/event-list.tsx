@@ -101,7 +101,7 @@ function Sentence({
       {text.split(/(^broker \d+|(?<=topic )[\w.-]+|(?<![\w.-])[\w.-]+\/\d+)/).map((part) => {
         if (brokerId !== null && part === `broker ${brokerId}`)
           return <BrokerLink key={part} id={brokerId} />;
-        if (part === topic)
+        if (part === topic && !text.includes(`topic ${topic} was deleted`))
           return (
             <a key={part} href={href(topicPath(part))}>
               {part}

@@ -36,7 +36,8 @@ export function LogScreen() {
   const filter = {
     topic: param("topic")?.trim() || undefined,
     broker: integerParam("broker"),
-    types: param("type")?.split(","),
+    // The gateway refuses unknown types.
+    types: param("type")?.split(",") as LogFilter["types"],
   };
   const before = integerParam("before");
   const options = ["topic", "broker", "type"]

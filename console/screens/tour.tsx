@@ -55,7 +55,7 @@ function stepsOf(events: readonly LogEvent[]): Step[] {
       commands: (
         <Command text={curl("POST", "/topics", { topic_name: "tour", partitions_count: 3 })} />
       ),
-      result: seen(events.find(({ kind, topic }) => kind === "topic" && topic === "tour")),
+      result: seen(events.find(({ text }) => text.startsWith("topic tour was created"))),
     },
     {
       title: "Change a config",
@@ -64,7 +64,12 @@ function stepsOf(events: readonly LogEvent[]): Step[] {
       commands: (
         <Command text={curl("PUT", "/topics/tour/configs/retention.ms", { value: "3600000" })} />
       ),
-      result: seen(events.find(({ kind, topic }) => kind === "other" && topic === "tour")),
+      result: seen(
+        events.find(
+          ({ kind, topic, text }) =>
+            kind === "other" && topic === "tour" && text.includes("of topic tour"),
+        ),
+      ),
     },
     {
       title: "Lose a broker",

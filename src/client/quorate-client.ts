@@ -30,15 +30,18 @@ import { baseUrlsOf, type Fetch } from "./http/addresses.ts";
 import type { ApiResponse } from "./http/api-response.ts";
 import type { CallOptions } from "./http/call-options.ts";
 import { clusterUrl } from "./http/cluster-path.ts";
+import { QuorateError } from "./http/quorate-error.ts";
 import { Transport } from "./http/transport.ts";
 
 export type { AclDeletion, AclEntry, AclFilter } from "./areas/acls.ts";
-export type { LogFilter, RawLog } from "./areas/log.ts";
+export type { LogFilter, LogPage, RawLog } from "./areas/log.ts";
 export type { PlanGoal } from "./areas/operations.ts";
 export type { ScramCredential } from "./areas/scram-users.ts";
+export type * from "./generated/records.ts";
 export type * from "./generated/types.ts";
 export type { ApiResponse } from "./http/api-response.ts";
 export type * from "./http/call-options.ts";
+export { QuorateError };
 
 export interface QuorateClientOptions {
   /**

@@ -15,8 +15,7 @@ import { checkedBrowser } from "./checks.ts";
 const MAX_INSTALLED_BYTES = 200_000_000;
 
 const PROGRAM = `
-import { type KafkaTopic, QuorateClient } from "quorate/client";
-import { QuorateError } from "quorate/client/error";
+import { type KafkaTopic, QuorateClient, QuorateError } from "quorate/client";
 
 const client = new QuorateClient({ url: "<url>" });
 const topic: KafkaTopic = (await client.topics.get("orders")).value;

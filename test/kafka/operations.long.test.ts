@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { waitUntil } from "../../harness/kafka/deadline.ts";
 import { countOf, missingFrom } from "../../harness/kafka/ranges.ts";
 import { StockCluster } from "../../harness/stock/stock-cluster.ts";
-import type { LogRecord } from "../../src/client/generated/types.ts";
+import type { UntypedLogRecord } from "../../src/client/generated/types.ts";
 import type { KafkaOperation } from "../../src/client/quorate-client.ts";
 import { MAIN } from "../support/command.ts";
 
@@ -43,8 +43,8 @@ async function replicaCounts({ image, brokers }: StockCluster): Promise<number[]
   return brokers.map(({ nodeId }) => all.filter((id) => id === nodeId).length);
 }
 
-async function readLog({ client }: StockCluster): Promise<LogRecord[]> {
-  const records: LogRecord[] = [];
+async function readLog({ client }: StockCluster): Promise<UntypedLogRecord[]> {
+  const records: UntypedLogRecord[] = [];
   for (let offset = 0; ; ) {
     const { value } = await client.log.read({ offset, maxRecords: 1000 });
     if (value.data.length === 0) return records;
@@ -54,7 +54,7 @@ async function readLog({ client }: StockCluster): Promise<LogRecord[]> {
 }
 
 /** The records that shrink an ISR below min ISR for another reason than the failure of a broker. */
-function shrinksBelowMinIsr(records: readonly LogRecord[]): LogRecord[] {
+function shrinksBelowMinIsr(records: readonly UntypedLogRecord[]): UntypedLogRecord[] {
   const registrations = records.filter(({ type }) => type.includes("BROKER"));
   const failures = new Set(registrations.map((record) => record.batch_base_offset));
   const sizes = new Map<string, number>();

@@ -101,9 +101,7 @@ async function expectNoHarm(): Promise<void> {
       types: ["PARTITION_CHANGE_RECORD"],
     })
   ).value;
-  const isrSizes = data.flatMap(
-    (record) => (record.data.isr as number[] | undefined)?.length ?? [],
-  );
+  const isrSizes = data.flatMap((record) => record.data.isr?.length ?? []);
   expect(new Set(isrSizes)).toEqual(new Set([2, 3]));
   expect((await client.cluster.counts()).value).toMatchObject({
     under_replicated_partitions: 0,

@@ -1,7 +1,7 @@
 /** The changes of one resource, newest first, and the difference between two offsets. */
 
 import type { Listing } from "../calls/listing.ts";
-import type { KafkaHistory, KafkaMetadataDiff } from "../generated/types.ts";
+import type { KafkaHistory, KafkaMetadataDiff, MetadataItem } from "../generated/types.ts";
 import type { CallOptions, ListOptions } from "../http/call-options.ts";
 import { Area } from "./area.ts";
 
@@ -15,7 +15,7 @@ export interface ConfigName {
 
 export interface DiffOptions extends CallOptions, Pick<ListOptions, "pageSize"> {
   /** Types of items, such as TOPIC. Default: all. */
-  readonly types?: readonly string[] | undefined;
+  readonly types?: readonly MetadataItem["type"][] | undefined;
   /** Omits the partitions that were added or removed with their topic. */
   readonly omitImplied?: boolean | undefined;
 }

@@ -7,6 +7,7 @@ import type {
   KafkaLogTimeline,
   KafkaMetadataRecordList,
   LogRecord,
+  LogRecordType,
 } from "../generated/types.ts";
 import { type ApiResponse, integerHeader } from "../http/api-response.ts";
 import type { CallOptions, ReadOptions } from "../http/call-options.ts";
@@ -21,10 +22,18 @@ export interface RawLog {
   readonly nextOffset: number;
 }
 
+/** Records of the types `T`, and the offset at which to continue. */
+export type LogPage<T extends LogRecordType = LogRecordType> = Omit<
+  KafkaMetadataRecordList,
+  "data"
+> & {
+  readonly data: readonly LogRecord<T>[];
+};
+
 /** Selects records. Absent fields select all. */
-export interface LogFilter {
-  /** Record types, such as TOPIC_RECORD. */
-  readonly types?: readonly string[] | undefined;
+export interface LogFilter<T extends LogRecordType = LogRecordType> {
+  /** Record types, such as TOPIC_RECORD. They also narrow the type of the result. */
+  readonly types?: readonly T[] | undefined;
   /** The name of a topic. It also selects records that contain only the topic's id. */
   readonly topic?: string | undefined;
   /** The id of a broker. It also selects partition records with this broker as a replica. */
@@ -38,7 +47,7 @@ interface LogPosition extends CallOptions {
   readonly waitMs?: number | undefined;
 }
 
-export interface LogOptions extends LogPosition, LogFilter {
+export interface LogOptions<T extends LogRecordType> extends LogPosition, LogFilter<T> {
   /** Reads the records below this offset, newest first. Beyond the log it stands for the end. Not with `offset` or `waitMs`. */
   readonly before?: number | undefined;
   readonly maxRecords?: number | undefined;
@@ -58,14 +67,16 @@ export interface TimelineOptions extends CallOptions {
   readonly samples?: number | undefined;
 }
 
-export interface FeedOptions extends CallOptions, LogFilter {
+export interface FeedOptions<T extends LogRecordType> extends CallOptions, LogFilter<T> {
   /** The first offset. Default: the end of the log. */
   readonly from?: number | undefined;
 }
 
 export class LogArea extends Area {
   /** Committed records. Continue at `next_offset`. */
-  read(options: LogOptions = {}): Promise<ApiResponse<KafkaMetadataRecordList>> {
+  read<T extends LogRecordType = LogRecordType>(
+    options: LogOptions<T> = {},
+  ): Promise<ApiResponse<LogPage<T>>> {
     const { query, ...rest } = positionOf(options);
     const input = {
       query: {
@@ -75,7 +86,13 @@ export class LogArea extends Area {
         ...filterOf(options),
       },
     };
-    return this.calls.call("readLog", { ...rest, ...input }, callOf(options));
+    const page: Promise<unknown> = this.calls.call(
+      "readLog",
+      { ...rest, ...input },
+      callOf(options),
+    );
+    // The gateway applies the filter.
+    return page as Promise<ApiResponse<LogPage<T>>>;
   }
 
   /** The batch with an offset, the last one up to a time, or else the newest. Its `at_offset` is a valid `atOffset`. */
@@ -116,13 +133,13 @@ export class LogArea extends Area {
    * a stream ends or breaks, another one continues after the last record. Throws when no stream can be opened for
    * `timeoutMs`, or when the client is no longer authorized.
    */
-  feed({
+  feed<T extends LogRecordType = LogRecordType>({
     from,
     signal,
     timeoutMs,
     ...filter
-  }: FeedOptions = {}): AsyncGenerator<LogRecord, void, undefined> {
-    return followLog(
+  }: FeedOptions<T> = {}): AsyncGenerator<LogRecord<T>, void, undefined> {
+    return followLog<LogRecord<T>>(
       ({ lastEventId, offset }) => {
         const headers = lastEventId === null ? {} : { "Last-Event-ID": String(lastEventId) };
         const input: RequestParts = { query: { offset, ...filterOf(filter) }, headers };

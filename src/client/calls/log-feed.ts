@@ -1,6 +1,5 @@
 /** Follows the log over several event streams: when one ends or breaks, the next one continues after the last record. */
 
-import type { LogRecord } from "../generated/types.ts";
 import { integerHeader } from "../http/api-response.ts";
 import { sleep } from "../http/backoff.ts";
 import { chunksOf } from "../http/body.ts";
@@ -22,10 +21,10 @@ const PAUSE_MS = 1000;
 const MAX_PAUSE_MS = 10_000;
 
 /** Yields every record once and in order, until the signal aborts. Throws when no stream can be opened. */
-export async function* followLog(
+export async function* followLog<R>(
   open: OpenFeed,
   { from, signal }: { readonly from: number | undefined; readonly signal: AbortSignal | undefined },
-): AsyncGenerator<LogRecord, void, undefined> {
+): AsyncGenerator<R, void, undefined> {
   const feed: Feed = { lastSeen: null, pauseMs: PAUSE_MS };
   while (!signal?.aborted) {
     const stream = await openOrEnd(
@@ -36,7 +35,7 @@ export async function* followLog(
     // A feed from the end of the log keeps its position when the first stream breaks before its first event.
     if (from === undefined)
       feed.lastSeen ??= integerHeader(stream.response.headers, "Quorate-Offset");
-    yield* recordsOf(stream, feed);
+    yield* recordsOf<R>(stream, feed);
     await sleep(Math.min(feed.pauseMs, MAX_PAUSE_MS), signal);
   }
 }
@@ -50,10 +49,7 @@ interface Feed {
 }
 
 /** The new records of one stream, until it ends or breaks. */
-async function* recordsOf(
-  stream: OpenResponse,
-  feed: Feed,
-): AsyncGenerator<LogRecord, void, undefined> {
+async function* recordsOf<R>(stream: OpenResponse, feed: Feed): AsyncGenerator<R, void, undefined> {
   const parser = new EventStreamParser();
   const chunks = chunksOf(stream, SILENCE_MS);
   void endWhenSuperseded(stream, feed);
@@ -63,7 +59,7 @@ async function* recordsOf(
         const offset = id === null || id === "" ? Number.NaN : Number(id);
         if (!Number.isSafeInteger(offset) || offset <= (feed.lastSeen ?? -1)) continue;
         feed.lastSeen = offset;
-        if (data !== null) yield recordIn(data);
+        if (data !== null) yield recordIn(data) as R;
       }
       feed.pauseMs = parser.retryMs ?? feed.pauseMs;
     }
@@ -106,9 +102,9 @@ async function openOrEnd(
   }
 }
 
-function recordIn(data: string): LogRecord {
+function recordIn(data: string): unknown {
   try {
-    return JSON.parse(data) as LogRecord;
+    return JSON.parse(data);
   } catch (cause) {
     const facts = { status: null, errorCode: null, cause };
     throw new QuorateError("Cannot follow the log: an event is not JSON.", facts);

@@ -1,5 +1,17 @@
 // Generated from the gateway's OpenAPI document by `npm run generate`. Do not edit.
 
+import type { LogRecordData } from "./records.ts";
+
+export type LogRecordType = keyof LogRecordData;
+
+/** A record of the metadata log. A check of its type narrows its data. */
+export type LogRecord<T extends LogRecordType = LogRecordType> = {
+  [K in T]: Omit<UntypedLogRecord, "type" | "data"> & {
+    readonly type: K;
+    readonly data: LogRecordData[K];
+  };
+}[T];
+
 export interface KafkaCluster {
   readonly kind: "KafkaCluster";
   readonly metadata: { readonly self: string; readonly resource_name: string };
@@ -1137,7 +1149,8 @@ export interface VoterSetChange {
   readonly moved_ids: readonly number[];
 }
 
-export interface LogRecord {
+/** A LogRecord whose data is not narrowed by its type, for code that treats all types alike. */
+export interface UntypedLogRecord {
   readonly offset: number;
   readonly batch_base_offset: number;
   /** The value of at_offset for the state after this record. */
@@ -1668,7 +1681,7 @@ export type AlterBrokerConfigsRequest = AlterClusterConfigsRequest;
 /**
  * The request body of registerBroker ("Register a broker"). The broker is fenced until its
  * heartbeats report that it has read the log up to its registration. Registering the same
- * incarnation again returns the same broker epoch.
+ * incarnation again returns the same broker epoch. The id must not be that of a voter.
  */
 export interface RegisterBrokerRequest {
   readonly broker_id: number;

@@ -28,7 +28,9 @@ export interface OpenResponse {
   readonly isSuperseded: (() => Promise<boolean>) | null;
 }
 
-type Outcome<T> = { readonly value: T } | { readonly error: QuorateError; readonly isSent: boolean };
+type Outcome<T> =
+  | { readonly value: T }
+  | { readonly error: QuorateError; readonly isSent: boolean };
 
 interface Request {
   readonly operation: Operation;
@@ -117,7 +119,10 @@ export class Transport {
   }
 
   /** The base URL of a gateway that responds, or the error if there is none. */
-  async #search(signal: AbortSignal | undefined, deadlineMs: number): Promise<string | QuorateError> {
+  async #search(
+    signal: AbortSignal | undefined,
+    deadlineMs: number,
+  ): Promise<string | QuorateError> {
     const timer = new AbortTimer(signal);
     timer.restart(deadlineMs - performance.now());
     try {
@@ -135,7 +140,11 @@ export class Transport {
   async #attempt<T>(
     { operation, target, init, waitMs }: Request,
     signal: AbortSignal | undefined,
-    { base, leftMs, use }: { base: string; leftMs: number; use: (opened: OpenResponse) => Promise<T> },
+    {
+      base,
+      leftMs,
+      use,
+    }: { base: string; leftMs: number; use: (opened: OpenResponse) => Promise<T> },
   ): Promise<Outcome<T>> {
     const isChange = operation.method !== "GET";
     const isRepeatable = operation.retryOn === "any-error";

@@ -1,6 +1,6 @@
 /** Counts the records of one batch, or of several, by what they do. Its size does not depend on their number. */
 
-import type { Cause, LogRecord } from "../generated/types.ts";
+import type { Cause, UntypedLogRecord } from "../generated/types.ts";
 
 /** What a PartitionChangeRecord does, most important first. */
 export const PARTITION_EFFECTS = [
@@ -17,10 +17,11 @@ export type PartitionEffect = (typeof PARTITION_EFFECTS)[number];
 export interface RecordGroup {
   readonly count: number;
   /** The first records, by offset. */
-  readonly samples: readonly [LogRecord, ...LogRecord[]];
+  readonly samples: readonly [UntypedLogRecord, ...UntypedLogRecord[]];
 }
 
 const MAX_SAMPLES = 8;
+const TOPIC_RESOURCE = 2;
 
 export class BatchSummary {
   firstOffset = Number.POSITIVE_INFINITY;
@@ -29,6 +30,8 @@ export class BatchSummary {
   recordCount = 0;
   hasLastRecord = false;
   cause: Cause | undefined;
+  /** The topic that the records name; undefined if they name none, and null if they name several. */
+  topic: string | null | undefined;
   /** By record type; partition changes by their effect. */
   readonly groups = new Map<string, RecordGroup>();
 
@@ -41,40 +44,55 @@ export class BatchSummary {
       all.timestampMs = batch.timestampMs;
       all.recordCount += batch.recordCount;
       all.cause ??= batch.cause;
+      all.#noteTopic(batch.topic);
       for (const [key, group] of batch.groups) all.#merge(key, group);
     }
     return all;
   }
 
-  add(record: LogRecord): void {
+  add(record: UntypedLogRecord): void {
     this.firstOffset = record.batch_base_offset;
     this.lastOffset = record.batch_last_offset;
     this.timestampMs = record.timestamp_ms;
     this.recordCount += 1;
     this.hasLastRecord ||= record.offset === record.batch_last_offset;
     this.cause ??= record.cause;
+    this.#noteTopic(topicOf(record));
     const key = record.type === "PARTITION_CHANGE_RECORD" ? effectOf(record) : record.type;
     this.#merge(key, { count: 1, samples: [record] });
   }
 
   /** The first record of each group. */
-  get firstRecords(): LogRecord[] {
+  get firstRecords(): UntypedLogRecord[] {
     return [...this.groups.values()].map(({ samples }) => samples[0]).sort(byOffset);
+  }
+
+  #noteTopic(topic: string | null | undefined): void {
+    if (topic !== undefined)
+      this.topic = this.topic === undefined || this.topic === topic ? topic : null;
   }
 
   #merge(key: string, group: RecordGroup): void {
     const known = this.groups.get(key);
-    const samples: [LogRecord, ...LogRecord[]] = [...group.samples, ...(known?.samples ?? [])];
+    const samples: [UntypedLogRecord, ...UntypedLogRecord[]] = [
+      ...group.samples,
+      ...(known?.samples ?? []),
+    ];
     samples.sort(byOffset).splice(MAX_SAMPLES);
     this.groups.set(key, { count: group.count + (known?.count ?? 0), samples });
   }
 }
 
-function byOffset(a: LogRecord, b: LogRecord): number {
+function topicOf({ type, topic_name, data }: UntypedLogRecord): string | undefined {
+  const isOfTopic = type === "CONFIG_RECORD" && data.resourceType === TOPIC_RESOURCE;
+  return isOfTopic ? String(data.resourceName) : topic_name;
+}
+
+function byOffset(a: UntypedLogRecord, b: UntypedLogRecord): number {
   return a.offset - b.offset;
 }
 
-function effectOf({ data }: LogRecord): PartitionEffect {
+function effectOf({ data }: UntypedLogRecord): PartitionEffect {
   if (data.leader === -1) return "offline";
   if (data.leaderRecoveryState === 1) return "unclean";
   const moving = [data.addingReplicas, data.removingReplicas].filter(Array.isArray);

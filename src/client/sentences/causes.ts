@@ -1,6 +1,6 @@
 /** The causes of batches in words: the change of a broker, the reason for an election, the principal of a request. */
 
-import type { Cause, LogRecord } from "../generated/types.ts";
+import type { Cause, UntypedLogRecord } from "../generated/types.ts";
 import { duration, type Severity } from "./words.ts";
 
 const BROKER_ACTIONS = {
@@ -39,7 +39,7 @@ export interface BrokerEvent {
 /** What a batch does to a broker. The cause comes first: the record that fences a broker can be in a later batch. */
 export function brokerEventOf(
   cause: Cause | undefined,
-  records: readonly LogRecord[],
+  records: readonly UntypedLogRecord[],
 ): BrokerEvent | null {
   if (cause?.broker_id !== undefined && cause.reason in BROKER_ACTIONS) {
     return brokerEvent(cause.broker_id, cause.reason as BrokerAction);
@@ -50,7 +50,7 @@ export function brokerEventOf(
 }
 
 /** The broker whose registration a record changes. */
-export function brokerIdOf({ data }: LogRecord): number {
+export function brokerIdOf({ data }: UntypedLogRecord): number {
   return Number(data.brokerId ?? data.id);
 }
 
@@ -64,7 +64,7 @@ function brokerEvent(brokerId: number, action: BrokerAction): BrokerEvent {
   return { brokerId, action, text: `broker ${brokerId} ${words}`, severity };
 }
 
-function actionOf({ type, data }: LogRecord): BrokerAction {
+function actionOf({ type, data }: UntypedLogRecord): BrokerAction {
   if (type === "BROKER_MAINTENANCE_RECORD") return `maintenance-${data.state}` as BrokerAction;
   if (type === "REGISTER_BROKER_RECORD") return "broker-restarted";
   if (type === "UNREGISTER_BROKER_RECORD") return "unregistered";

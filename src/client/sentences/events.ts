@@ -1,9 +1,9 @@
 /** Turns log records into events: one sentence for a batch, or for consecutive batches that belong together. */
 
-import type { LogRecord } from "../generated/types.ts";
+import type { UntypedLogRecord } from "../generated/types.ts";
 import { BatchSummary, PARTITION_EFFECTS } from "./batch-summary.ts";
 import { type BrokerAction, brokerEventOf, electionReason } from "./causes.ts";
-import { CONFIG_RESOURCES, phraseOf } from "./record-phrases.ts";
+import { phraseOf } from "./record-phrases.ts";
 import { counted, type Severity } from "./words.ts";
 
 export interface LogEvent {
@@ -17,7 +17,9 @@ export interface LogEvent {
   readonly severity: Severity;
   readonly brokerId: number | null;
   readonly brokerAction: BrokerAction | null;
-  /** The topic that was created or configured, if it is only one. */
+  /** The sender of the request that caused the event; null if the log names none. */
+  readonly principal: string | null;
+  /** The topic that the event concerns, if it is only one. It may have been deleted. */
   readonly topic: string | null;
   /** Some of the partitions with the most important change. */
   readonly partitions: readonly { readonly topic: string; readonly partition: number }[];
@@ -51,7 +53,7 @@ export class EventCollector {
   }
 
   /** Accepts records in any order, each one once. */
-  add(record: LogRecord): void {
+  add(record: UntypedLogRecord): void {
     const summary = this.#batches.get(record.batch_base_offset)?.summary ?? new BatchSummary();
     summary.add(record);
     this.#batches.set(record.batch_base_offset, { summary, described: null });
@@ -141,7 +143,8 @@ function describe(summary: BatchSummary): Described {
       groups.has("offline") || groups.has("unclean") ? "critical" : (broker?.severity ?? "info"),
     brokerId: broker?.brokerId ?? null,
     brokerAction: broker?.action ?? null,
-    topic: topicOf(summary),
+    principal: cause?.principal ?? null,
+    topic: summary.topic ?? null,
     partitions: partitionsOf(summary),
   };
   const similarKey =
@@ -205,14 +208,6 @@ function furtherPhrases(
 
 function joined(...parts: readonly (string | null)[]): string {
   return parts.filter(Boolean).join(": ");
-}
-
-function topicOf({ groups }: BatchSummary): string | null {
-  const group = groups.get("TOPIC_RECORD") ?? groups.get("CONFIG_RECORD");
-  if (group?.count !== 1) return null;
-  const { type, data } = group.samples[0];
-  if (type === "TOPIC_RECORD") return String(data.name);
-  return CONFIG_RESOURCES[String(data.resourceType)] === "topic" ? String(data.resourceName) : null;
 }
 
 function partitionsOf({ groups }: BatchSummary): LogEvent["partitions"] {

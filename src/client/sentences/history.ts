@@ -1,6 +1,11 @@
 /** Explains the history of a partition, broker or topic: each change with its causes. */
 
-import type { HistoryEntry, LogRecord, MetadataChange, MetadataItem } from "../generated/types.ts";
+import type {
+  HistoryEntry,
+  MetadataChange,
+  MetadataItem,
+  UntypedLogRecord,
+} from "../generated/types.ts";
 import {
   type BrokerEvent,
   brokerEventOf,
@@ -146,7 +151,7 @@ function stepOf(entry: HistoryEntry): HistoryStep {
 }
 
 /** An Apache controller puts the records of several decisions into one batch. Only those about an involved broker count, a former leader first. */
-function brokerRecordsOf({ batch, changes }: HistoryEntry): readonly LogRecord[] {
+function brokerRecordsOf({ batch, changes }: HistoryEntry): readonly UntypedLogRecord[] {
   const records = batch?.broker_records ?? [];
   if (!isUnrecorded(batch?.cause)) return records;
   const involved = changes.flatMap(({ before, after }) => {

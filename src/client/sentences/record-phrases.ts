@@ -1,18 +1,18 @@
 /** The words for one record, and for several records of the same kind. */
 
-import type { LogRecord } from "../generated/types.ts";
+import type { UntypedLogRecord } from "../generated/types.ts";
 import type { RecordGroup } from "./batch-summary.ts";
 import { voterSetText } from "./voters.ts";
 import { configText, counted, grouped, idList, idSet } from "./words.ts";
 
-type Data = LogRecord["data"];
+type Data = UntypedLogRecord["data"];
 type Phrase = readonly [
-  one: (data: Data, subject: string, record: LogRecord) => string,
+  one: (data: Data, subject: string, record: UntypedLogRecord) => string,
   many: string,
 ];
 
 /** By `resourceType` of a ConfigRecord. */
-export const CONFIG_RESOURCES: Readonly<Record<string, string>> = {
+const CONFIG_RESOURCES: Readonly<Record<string, string>> = {
   2: "topic",
   4: "broker",
   16: "client metrics",
@@ -175,7 +175,7 @@ export function phraseOf(key: string, group: RecordGroup): string {
 }
 
 /** Explains the values of a record that are easy to misread; null if it has none. */
-export function noteOf({ type, data, cause }: LogRecord): string | null {
+export function noteOf({ type, data, cause }: UntypedLogRecord): string | null {
   if (data.fenced === -1) return "fenced: -1 means that the broker is unfenced.";
   if (data.leader === -1) return "leader: -1 means that the partition has no leader.";
   if (type === "NO_OP_RECORD" && cause !== undefined)

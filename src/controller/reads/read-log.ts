@@ -4,9 +4,6 @@ import { BoundedCache } from "../../base/bounded-cache.ts";
 import { once } from "../../base/once.ts";
 import { complete } from "../../base/steps.ts";
 import { DEFAULT_UNITS, WorkBudget, WorkCost } from "../../base/work-budget.ts";
-import { CONTROL_RECORDS } from "../../protocol/control-record.ts";
-import { EXTENSION_RECORDS } from "../../protocol/extension-record.ts";
-import { RECORDS } from "../../protocol/metadata-record.ts";
 import { readBatches } from "../../protocol/record-batch.ts";
 import { excessSize, MAX_PAGE_SIZE, SIZE_PER_STEP } from "../../state/model/text-size.ts";
 import type { ApiReply, LogFilter } from "../api/api.ts";
@@ -16,7 +13,6 @@ import type { ApplyingLog } from "../quorum/applying-log.ts";
 import { type DecodedBatch, DecodedBatchCache } from "./decoded-batch-cache.ts";
 import type { IdleRuns } from "./idle-runs.ts";
 import { concernsBroker, concernsTopic, dataOf, type StateAroundBatch } from "./log-filter.ts";
-import { upperSnake } from "./record-json.ts";
 import { describeVoterSet, voterSetsBefore } from "./voter-history.ts";
 
 const MAX_RAW_BYTES = 1024 * 1024;
@@ -268,9 +264,3 @@ function matches(record: LogRecordJson, filter: LogFilter, state: StateAroundBat
     (brokerId === null || concernsBroker(record, brokerId, state))
   );
 }
-
-/** The names of all record types in the API. */
-export const LOG_RECORD_TYPES: readonly string[] = [
-  ...Object.keys(CONTROL_RECORDS).map(upperSnake),
-  ...Object.keys({ ...RECORDS, ...EXTENSION_RECORDS }).map((name) => `${upperSnake(name)}_RECORD`),
-];

@@ -3,16 +3,29 @@
 import { APIS, apiNameOf } from "../../protocol/apis.ts";
 import type { BatchCause } from "../../protocol/batch-cause.ts";
 import { CONTROL_RECORDS, decodeControlRecord } from "../../protocol/control-record.ts";
+import { EXTENSION_RECORDS } from "../../protocol/extension-record.ts";
 import { toJson } from "../../protocol/json-form.ts";
 import {
   decodeCause,
   decodeRecord,
+  RECORDS,
   recordSchema,
   recordTypeOf,
 } from "../../protocol/metadata-record.ts";
 import type { Batch, BatchRecord } from "../../protocol/record-batch.ts";
+import type { Schema } from "../../protocol/schema/schema.ts";
 import type { LogRecordJson } from "../api/log-record.ts";
 import { withoutSecrets } from "./redaction.ts";
+
+/** All record types, by their names in the API. */
+export const LOG_RECORD_SCHEMAS: ReadonlyMap<string, Schema> = new Map<string, Schema>([
+  ...Object.entries(CONTROL_RECORDS).map(
+    ([name, { schema }]) => [upperSnake(name), schema] as const,
+  ),
+  ...Object.entries({ ...RECORDS, ...EXTENSION_RECORDS }).map(
+    ([name, { schema }]) => [`${upperSnake(name)}_RECORD`, schema] as const,
+  ),
+]);
 
 /** A cause, a stored response and the expiry of older ones follow the records of a change. */
 const MAX_TRAILING_RECORDS = 3;
@@ -60,6 +73,6 @@ export function recordJson(
 }
 
 /** Converts `registerBroker` to `REGISTER_BROKER`, the form that Kafka's tools print. */
-export function upperSnake(name: string): string {
+function upperSnake(name: string): string {
   return name.replace(/[A-Z]/g, (letter) => `_${letter}`).toUpperCase();
 }

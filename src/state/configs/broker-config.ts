@@ -10,7 +10,7 @@ import {
   type BrokerConfigType,
   UNDEFINED_DYNAMIC_CONFIGS,
 } from "./broker-config-names.ts";
-import { type ConfigKey, parseConfig } from "./config-key.ts";
+import { type ConfigKey, invalidValue, parseConfig } from "./config-key.ts";
 import { GROUP_CONFIGS, GROUP_LIMITS, STREAMS_ASSIGNORS } from "./group-config.ts";
 import { TOPIC_CONFIGS } from "./topic-config.ts";
 
@@ -106,6 +106,11 @@ export function brokerConfigType(name: string): BrokerConfigType | null {
   return TYPES.get(listenerConfig(name) ?? name) ?? null;
 }
 
+/** The configs that can be changed while a broker runs. */
+export function dynamicBrokerConfigNames(): Iterable<string> {
+  return DYNAMIC;
+}
+
 /** The name without its listener prefix; null when it has none. */
 export function listenerConfig(name: string): string | null {
   return LISTENER_CONFIG.exec(name)?.[1] ?? null;
@@ -131,19 +136,45 @@ export function appliedDynamicConfigs(
   configs: ReadonlyMap<string, string>,
   { perBroker }: { readonly perBroker: boolean },
 ): ReadonlyMap<string, string> {
-  const taken = [...configs].filter(([name, value]) => {
-    const base = listenerConfig(name);
-    const type = brokerConfigType(name);
-    if (base === null && type !== null && !DYNAMIC.has(name)) return false;
-    // TLS settings are dynamic by listener only.
-    if (name.startsWith("ssl.")) return false;
-    const single = base === null ? PER_BROKER.test(name) : !CLUSTER_LEVEL.has(base);
-    if (single && !perBroker) return false;
-    const limits = TOPIC_LIMITS.get(name);
-    if (limits !== undefined) return !(parseConfig(limits, value) instanceof Refusal);
-    return type === null || isOfType(type, value);
-  });
-  return new Map(taken);
+  return new Map(
+    [...configs].filter(([name, value]) => whyIgnored(name, value, { perBroker }) === null),
+  );
+}
+
+/** Why a node ignores a dynamic config of one broker, or of all brokers; null if it applies it. Never quotes a secret. */
+export function whyIgnored(
+  name: string,
+  value: string,
+  { perBroker }: { readonly perBroker: boolean },
+): string | null {
+  const base = listenerConfig(name);
+  const type = brokerConfigType(name);
+  if (base === null && type !== null && !DYNAMIC.has(name)) {
+    return `${name} cannot be changed while a broker runs. ${staticAdvice(name)}`;
+  }
+  if (name.startsWith("ssl.")) {
+    return `${name} can be changed only for one listener. Set listener.name.<listener>.${name}.`;
+  }
+  const single = base === null ? PER_BROKER.test(name) : !CLUSTER_LEVEL.has(base);
+  if (single && !perBroker)
+    return `${name} cannot be a default of all brokers. Set it on each broker.`;
+  const limits = TOPIC_LIMITS.get(name);
+  if (limits !== undefined) {
+    const parsed = parseConfig(limits, value);
+    return parsed instanceof Refusal ? parsed.message : null;
+  }
+  if (type === null || isOfType(type, value)) return null;
+  return invalidValue(name, value, `Expected a value of type ${type}`);
+}
+
+/** log.retention.hours, for example, has the dynamic synonym log.retention.ms. */
+function staticAdvice(name: string): string {
+  const { synonyms = [] } =
+    TOPIC_CONFIGS.find((config) => config.synonyms.some((one) => one.name === name)) ?? {};
+  const dynamic = synonyms.find((one) => DYNAMIC.has(one.name));
+  return dynamic === undefined
+    ? "Set it in the properties file of the broker, and restart the broker."
+    : `Set ${dynamic.name} instead.`;
 }
 
 /**

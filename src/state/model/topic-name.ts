@@ -51,3 +51,8 @@ export function canCollide(name: string): boolean {
 export function quotedTopicName(name: string): string {
   return name.length <= MAX_LENGTH + "...".length ? name : `${name.slice(0, MAX_LENGTH)}...`;
 }
+
+/** For the message about a partition that a topic lacks. */
+export function partitionRangeText(partitionCount: number): string {
+  return `The topic has ${partitionCount === 1 ? "only partition 0" : `partitions 0 to ${partitionCount - 1}`}.`;
+}

@@ -7,7 +7,7 @@ import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { MAX_RECORDS_PER_USER_OP } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import type { Target } from "../model/operation-state.ts";
-import { quotedTopicName } from "../model/topic-name.ts";
+import { partitionRangeText, quotedTopicName } from "../model/topic-name.ts";
 import { configuredMinIsr } from "../partitions/min-isr.ts";
 import { isSameList } from "../partitions/partition-change.ts";
 import { MAX_REPLICATION_FACTOR } from "../partitions/placement.ts";
@@ -50,10 +50,13 @@ function targetOf(
   { topic, partitionIndex, replicas }: Assignment,
   view: MetadataView,
 ): Target | Refusal {
-  const topicId = view.topicByName(topic)?.topicId;
+  const { topicId, partitionCount = 0 } = view.topicByName(topic) ?? {};
   const partition = topicId === undefined ? null : view.partition(topicId, partitionIndex);
-  if (topicId === undefined || partition === null)
-    return new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, "does not exist.");
+  if (topicId === undefined || partition === null) {
+    const reason =
+      topicId === undefined ? "There is no such topic." : partitionRangeText(partitionCount);
+    return new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `does not exist. ${reason}`);
+  }
   const { length } = replicas;
   if (length === 0 || length > MAX_REPLICATION_FACTOR || new Set(replicas).size < length) {
     const message = `needs 1 to ${MAX_REPLICATION_FACTOR} replicas on different brokers.`;

@@ -245,7 +245,7 @@ test("transactions over several batches and floods of NoOpRecords hide no change
   const { value: page } = await follower.client.log.read({ before: Number.MAX_SAFE_INTEGER });
   expect(page.next_offset).toBe(0);
   expect(
-    page.data.filter(({ type }) => type === "CONFIG_RECORD").map(({ data }) => data.value),
+    page.data.filter((record) => record.type === "CONFIG_RECORD").map(({ data }) => data.value),
   ).toEqual(["5000", "4000", "3000", "2000", "1000"]);
   expect(sentences("log", "--from", String(from + 1), "--topic", "orders")).toMatchInlineSnapshot(`
     [

@@ -17,17 +17,23 @@ let quorate: Quorate;
 const folder = mkdtempSync(join(tmpdir(), "quorate-examples-"));
 const file = join(folder, "tour.mts");
 
+/** Nothing listens at port 1. */
+function withAddresses(text: string): string {
+  const { baseUrl } = quorate.controller(1);
+  return text.replaceAll(":8079", ":1").replaceAll("http://127.0.0.1:8080", baseUrl);
+}
+
 beforeAll(async () => {
   // The broker sends one heartbeat, and has to stay active until the examples run.
   const properties = { "broker.session.timeout.ms": "3600000" };
   quorate = await Quorate.startInOneProcess({ release: "4.4", properties });
-  const [first] = quorate.controllers;
   const imports = EXAMPLES.flatMap((code) => code.match(/^import .*$/gm) ?? []);
   const code = EXAMPLES.map((one) => one.replaceAll(/^import .*\n/gm, "")).join("\n");
-  const text = `${imports.join("\n")}\n${code}`
-    .replace("quorate/client/error", join(ROOT, "src/client/http/quorate-error.ts"))
-    .replace('"quorate/client"', `"${join(ROOT, "src/client/quorate-client.ts")}"`);
-  writeFileSync(file, text.replace("http://127.0.0.1:8080", first?.baseUrl ?? ""));
+  const text = `${imports.join("\n")}\n${code}`.replaceAll(
+    '"quorate/client"',
+    `"${join(ROOT, "src/client/quorate-client.ts")}"`,
+  );
+  writeFileSync(file, withAddresses(text));
   const registration = {
     broker_id: 101,
     listeners: [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092 }],
@@ -56,19 +62,11 @@ test("the examples of docs/reference/client.md compile with the types of a brows
   expect(said).toBe("");
 });
 
-test("the examples of docs/reference/client.md print the expected output", async () => {
+test("the examples of docs/reference/client.md print the output that the page shows", async () => {
   expect(EXAMPLES.length).toBeGreaterThan(5);
   const { stdout } = await run(process.execPath, ["--disable-warning=ExperimentalWarning", file]);
-  const lines = stdout.trim().split("\n");
-  expect(lines[0]).toMatch(/^controller [123] leads in epoch \d+$/);
-  expect(lines[1]).toMatch(/^orders is there from offset \d+ on$/);
-  expect(lines.slice(2, 6)).toEqual([
-    "it had 3 partitions",
-    "orders 6",
-    "1 brokers",
-    "404 40403 This server does not host this topic-partition.",
-  ]);
-  expect(lines.slice(6).join("\n")).toMatch(
-    /^\d+ TOPIC_RECORD \{[\s\S]*name: 'orders'[\s\S]*\}\n6 partitions in all$/,
-  );
+  const documented = EXAMPLES.flatMap((code) => code.match(/(?<=^\/\/ ).*$/gm) ?? []);
+  const [leader, ...lines] = stdout.trim().split("\n");
+  expect(leader).toMatch(/^controller [123] leads in epoch \d+$/);
+  expect(lines).toEqual(documented.slice(1).map(withAddresses));
 });

@@ -63,7 +63,7 @@ test("log feeds deliver every record once during a failover, also through the ki
     expect(records).toEqual(value.data.slice(0, records.length));
     expect(records.at(-1)?.offset).toBeGreaterThanOrEqual(lastOffset);
   }
-  const created = value.data.filter(({ type }) => type === "TOPIC_RECORD");
+  const created = value.data.filter((record) => record.type === "TOPIC_RECORD");
   expect(created.map(({ data }) => data.name)).toEqual(
     Array.from({ length: 30 }, (_, index) => `t-${index}`),
   );
@@ -92,7 +92,7 @@ test("the client and the command line continue at another address while a contro
   const ids = [leaderId, ...[1, 2, 3].filter((id) => id !== leaderId)];
   const url = ids.map((id) => quorate.controller(id).baseUrl).join();
   const client = new QuorateClient({ url });
-  const { offset } = await client.topicConfigs.set("t-0", "retention.ms", "1");
+  const { offset } = await client.topicConfigs.set("t-0", { name: "retention.ms", value: "1" });
   const feed = client.log.feed({ from: (offset ?? 0) + 1, types: ["REMOVE_TOPIC_RECORD"] });
   await client.topics.delete("t-1");
   const before = await feed.next();

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { MAIN } from "../../../harness/command.ts";
 import { type RunningQuorum, start } from "../../../host/local/start.ts";
+import type { LogRecordType } from "../../../src/client/generated/types.ts";
 import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 import { freeTriple } from "../../support/free-triple.ts";
@@ -93,7 +94,7 @@ async function change(value: number): Promise<number> {
   return offset ?? Number.NaN;
 }
 
-async function offsetsOf(type: string | null): Promise<number[]> {
+async function offsetsOf(type: LogRecordType | null): Promise<number[]> {
   const { value } = await admin.log.read(type === null ? {} : { types: [type] });
   return value.data.map(({ offset }) => offset);
 }

@@ -65,7 +65,7 @@ test("quorate log prints up to the high watermark; with --follow it goes on unti
   await gateway.join(101);
   const { client } = liveClient(gateway);
   for (const topic_name of ["a", "b"]) await client.topics.create({ topic_name });
-  const filter = { types: ["TOPIC_RECORD"], from: 3, records: true };
+  const filter = { types: ["TOPIC_RECORD"] as const, from: 3, records: true };
   const printed: string[] = [];
   for await (const line of logLines(client, { ...filter, follow: false })) printed.push(line);
   expect(printed).toHaveLength(2);

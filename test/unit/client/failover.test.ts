@@ -154,22 +154,25 @@ test.each([
   ["goes down", DOWN, "break", 1000],
   ["hangs", HANGING, "silence", 6200],
   ["loses its quorum and keeps the stream open", NO_QUORUM, "silence", 6000],
-] as const)("a feed continues at another address when its gateway %s", async (_, a, after, atMs) => {
-  const { client, hosts, calls } = cluster({
-    a: { probe: READY, call: stream([event(7), ": no active controller\n\n"], { after }) },
-    b: { probe: READY, call: stream([event(7), event(8)], { after: "silence" }) },
-  });
-  const feed = client.log.feed({ from: 7 });
-  expect((await feed.next()).value).toEqual({ offset: 7 });
-  hosts.a = a;
-  expect(await settled(feed.next())).toMatchObject({ value: { offset: 8 } });
-  await feed.return();
-  const [, second] = calls;
-  // The first interval of 5 s has had an event.
-  const expectedMs = after === "silence" ? atMs + 5000 : atMs;
-  expect([calls.length, second?.host, second?.atMs]).toEqual([2, "b", expectedMs]);
-  expect(second?.headers.get("Last-Event-ID")).toBe("7");
-});
+] as const)(
+  "a feed continues at another address when its gateway %s",
+  async (_, a, after, atMs) => {
+    const { client, hosts, calls } = cluster({
+      a: { probe: READY, call: stream([event(7), ": no active controller\n\n"], { after }) },
+      b: { probe: READY, call: stream([event(7), event(8)], { after: "silence" }) },
+    });
+    const feed = client.log.feed({ from: 7 });
+    expect((await feed.next()).value).toEqual({ offset: 7 });
+    hosts.a = a;
+    expect(await settled(feed.next())).toMatchObject({ value: { offset: 8 } });
+    await feed.return();
+    const [, second] = calls;
+    // The first interval of 5 s has had an event.
+    const expectedMs = after === "silence" ? atMs + 5000 : atMs;
+    expect([calls.length, second?.host, second?.atMs]).toEqual([2, "b", expectedMs]);
+    expect(second?.headers.get("Last-Event-ID")).toBe("7");
+  },
+);
 
 test.each([
   ["the cluster is idle", UP],

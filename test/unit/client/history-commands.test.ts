@@ -3,7 +3,7 @@
 import { beforeAll, expect, test } from "vitest";
 import { diffLines, explainPartition } from "../../../cli/command/history.ts";
 import { logLines } from "../../../cli/command/log.ts";
-import { momentOf } from "../../../cli/command/moment.ts";
+import { firstOffsetFrom, momentOf } from "../../../cli/command/moment.ts";
 import { readPastStatus } from "../../../cli/command/status.ts";
 import { statusScreens } from "../../../cli/command/status-watch.ts";
 import { type Incident, incident } from "../gateway/history/incident.ts";
@@ -129,4 +129,31 @@ test("a moment is an offset, a time, an age or now", () => {
   expect(beforeMs <= nowMs && nowMs <= Date.now()).toBe(true);
   for (const text of ["", "-1", "5w", "2026-13-45"])
     expect(() => momentOf(text)).toThrow("Expected an offset");
+});
+
+test("quorate log --from takes a time, and begins with the first record at or after it", async () => {
+  const { client } = live;
+  const { data } = (await client.log.read({ maxRecords: 1000 })).value;
+  const timestampMs = data.find(({ offset }) => offset > live.healthy)?.timestamp_ms ?? 0;
+  const moments = [{ timestampMs }, { timestampMs: 0 }, momentOf("7"), momentOf("now")];
+  expect(await Promise.all(moments.map((moment) => firstOffsetFrom(client, moment)))).toEqual([
+    data.find((record) => record.timestamp_ms >= timestampMs)?.offset,
+    0,
+    7,
+    (await client.log.batch()).value.last_offset + 1,
+  ]);
+});
+
+test("quorate log --json names the topic and the principal of each change of a topic", async () => {
+  const { client } = await incident();
+  const from = await firstOffsetFrom(client, {});
+  await client.topics.create({ topic_name: "t" });
+  await client.topics.addPartitions("t", { partitions_count: 3 });
+  const data = ["retention.ms", "segment.ms"].map((name) => ({ name, value: "60000" }));
+  await client.topicConfigs.alter("t", { data });
+  await client.topics.delete("t");
+  const lines = await textOf(logLines(client, { from, follow: false, topic: "t", json: true }));
+  expect(lines.split("\n").map((line) => JSON.parse(line))).toMatchObject(
+    Array.from({ length: 4 }, () => ({ topic: "t", principal: "User:admin" })),
+  );
 });

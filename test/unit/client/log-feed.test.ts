@@ -43,10 +43,12 @@ test("a log feed continues after the last record when its stream ends or breaks"
     stream([": heartbeat\nid: 8\n\n"]),
     stream([event(9)]),
   );
-  const feed = gateway.client().log.feed({ from: 3, types: ["A", "B"], topic: "t", broker: 1 });
+  const types = ["TOPIC_RECORD", "CONFIG_RECORD"] as const;
+  const feed = gateway.client().log.feed({ from: 3, types, topic: "t", broker: 1 });
   expect(await take(feed, 4)).toEqual([3, 4, 5, 9]);
   expect(positions(gateway)).toEqual([null, "4", "4", "4", "5", "8"]);
-  const path = "/kafka/v3/clusters/cluster-1/log/feed?offset=3&type=A%2CB&topic=t&broker=1";
+  const path =
+    "/kafka/v3/clusters/cluster-1/log/feed?offset=3&type=TOPIC_RECORD%2CCONFIG_RECORD&topic=t&broker=1";
   expect(new Set(gateway.seen.map(({ target }) => target))).toEqual(new Set([path]));
 });
 

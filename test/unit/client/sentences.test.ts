@@ -1,7 +1,7 @@
 /** The sentences for records, histories and differences, from the log of a cluster in which broker 101 has failed. */
 
 import { beforeAll, expect, test } from "vitest";
-import type { LogRecord } from "../../../src/client/quorate-client.ts";
+import type { LogRecord, UntypedLogRecord } from "../../../src/client/quorate-client.ts";
 import { EventCollector } from "../../../src/client/sentences/events.ts";
 import {
   explainChoice,
@@ -12,14 +12,14 @@ import { configText } from "../../../src/client/sentences/words.ts";
 import { type Incident, incident } from "../gateway/history/incident.ts";
 
 let live: Incident;
-let log: readonly LogRecord[];
+let log: readonly UntypedLogRecord[];
 
 beforeAll(async () => {
   live = await incident();
   log = (await live.client.log.read({ maxRecords: 1000 })).value.data;
 });
 
-function collected(records: readonly LogRecord[]): EventCollector {
+function collected(records: readonly UntypedLogRecord[]): EventCollector {
   const collector = new EventCollector();
   for (const record of records) collector.add(record);
   return collector;
@@ -103,7 +103,9 @@ test.each([
 });
 
 /** A batch of an Apache controller: it has no cause, and can have the records of several decisions. */
-function apacheBatch(...records: readonly Pick<LogRecord, "type" | "data">[]): LogRecord[] {
+function apacheBatch(
+  ...records: readonly Pick<UntypedLogRecord, "type" | "data">[]
+): UntypedLogRecord[] {
   const batch = { batch_base_offset: 0, batch_last_offset: records.length - 1 };
   const common = { ...batch, epoch: 1, timestamp_ms: 0, control: false, version: 0 };
   return records.map((record, offset) => ({ ...common, offset, ...record }));
@@ -134,7 +136,8 @@ test.each([
   async (ids, text) => {
     const [entry] = await live.client.history.ofPartition("orders", 1).all();
     const records = apacheBatch(...ids.map(fencing));
-    const batch = { ...entry!.batch!, cause: { reason: "not-recorded" }, broker_records: records };
+    const broker_records = records as LogRecord[];
+    const batch = { ...entry!.batch!, cause: { reason: "not-recorded" }, broker_records };
     expect(explainHistory([{ ...entry!, batch }])[0]?.reasons).toEqual([
       { text, basis: "concluded" },
     ]);

@@ -5,17 +5,18 @@ import { explainVoters } from "../../../cli/command/history.ts";
 import { logLines } from "../../../cli/command/log.ts";
 import { readPastStatus } from "../../../cli/command/status.ts";
 import { BASE_PORT, ownFormat } from "../../../harness/controller/cluster-options.ts";
+import type { LogRecordType } from "../../../src/client/generated/types.ts";
 import type { KafkaQuorum, QuorateClient } from "../../../src/client/quorate-client.ts";
 import { joiningNodes } from "../../../src/client/sentences/voters.ts";
 import { LiveGateway } from "../gateway/live-gateway.ts";
 import { liveClient } from "./live-client.ts";
 import { quorumOf } from "./voter-quorum.ts";
 
-const TYPES = ["KRAFT_VERSION", "KRAFT_VOTERS"];
+const TYPES: LogRecordType[] = ["KRAFT_VERSION", "KRAFT_VOTERS"];
 const TIME = /\d{4}-[\d-]+T[\d:.]+Z/g;
 
 /** Without offsets and times. */
-async function sentences(client: QuorateClient, types?: string[]): Promise<string[]> {
+async function sentences(client: QuorateClient, types?: LogRecordType[]): Promise<string[]> {
   const lines: string[] = [];
   for await (const line of logLines(client, { follow: false, types }))
     lines.push(line.split(" ").slice(2).join(" "));

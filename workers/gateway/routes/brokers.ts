@@ -251,7 +251,7 @@ const register = route({
   tag: "Brokers",
   summary: "Register a broker",
   description:
-    "The broker is fenced until its heartbeats report that it has read the log up to its registration. Registering the same incarnation again returns the same broker epoch.",
+    "The broker is fenced until its heartbeats report that it has read the log up to its registration. Registering the same incarnation again returns the same broker epoch. The id must not be that of a voter.",
   body: registration,
   responses: {
     201: {
@@ -272,6 +272,12 @@ const register = route({
         minSupportedVersion: feature.min_version,
         maxSupportedVersion: feature.max_version,
       })) ?? (await featuresOfCluster(call.quorumClient));
+    // A broker refuses such an id in its own properties. The controller does not check it, because a combined node has both roles.
+    if (call.quorumClient.directory.ids().includes(body.broker_id)) {
+      throw badRequest(
+        `Field "broker_id" is ${body.broker_id}, the node id of a controller. Each broker needs an id that no controller has.`,
+      );
+    }
     const request: RequestInit<"brokerRegistration"> = {
       brokerId: body.broker_id,
       clusterId,

@@ -2,8 +2,10 @@
 
 import * as v from "valibot";
 import type { ConfigResourceRef } from "../../../src/controller/api/api.ts";
+import { whyIgnored } from "../../../src/state/configs/broker-config.ts";
 import { ConfigOperation } from "../../../src/state/configs/config-resources.ts";
 import type { DescribedConfig } from "../../../src/state/configs/described-config.ts";
+import { suggestion } from "../../../src/state/configs/similar-names.ts";
 import { ConfigResource } from "../../../src/state/model/metadata-view.ts";
 import { HttpError, kafkaError, notFound, requireNoError } from "../http/kafka-error.ts";
 import { areDistinct, boolean, fields, freeText, listOf, oneOf } from "../routing/input.ts";
@@ -78,16 +80,26 @@ export async function readConfig(
   resource: ConfigResourceRef,
   name: string,
 ): Promise<DescribedConfig> {
-  const found = (await readConfigs(call, resource)).find((config) => config.name === name);
-  if (found === undefined) throw configNotFound(call, resource, name);
+  const configs = await readConfigs(call, resource);
+  const found = configs.find((config) => config.name === name);
+  if (found === undefined) throw configNotFound(call, resource, name, configs);
   return found;
 }
 
-function configNotFound({ clusterId }: AnyCall, resource: ConfigResourceRef, name: string) {
+function configNotFound(
+  { clusterId }: AnyCall,
+  resource: ConfigResourceRef,
+  name: string,
+  known: readonly DescribedConfig[],
+) {
   const type = resource.type.toUpperCase().replace("-", "_");
   // The resource of all brokers has an empty name.
   const what = resource.name === "" ? type : `${type} ${resource.name}`;
-  return notFound(`Config ${name} cannot be found for ${what} in cluster ${clusterId}.`);
+  const hint = suggestion(
+    name,
+    known.map((config) => config.name),
+  );
+  return notFound(`Config ${name} cannot be found for ${what} in cluster ${clusterId}.${hint}`);
 }
 
 /**
@@ -103,7 +115,7 @@ async function findUnknownConfig(
   if (!found) return kafkaError("UNKNOWN_TOPIC_OR_PARTITION", null);
   const known = new Set(configs.map(({ name }) => name));
   const unknown = changes.find(({ name }) => !known.has(name));
-  return unknown === undefined ? null : configNotFound(call, resource, unknown.name);
+  return unknown === undefined ? null : configNotFound(call, resource, unknown.name, configs);
 }
 
 /**
@@ -157,6 +169,18 @@ export function alteration({ type, name }: ConfigResourceRef, changes: readonly 
   };
 }
 
+/**
+ * Kafka's tools send the configs of brokers through a broker, which validates them; a controller stores them as they are. No broker
+ * sees an HTTP request, so the gateway refuses what brokers would ignore. Removals are always allowed.
+ */
+function requireApplicable(broker: ConfigResourceRef, changes: readonly ConfigChange[]): void {
+  for (const { name, value, operation } of changes) {
+    if (value === null || operation === "SUBTRACT") continue;
+    const problem = whyIgnored(name, value, { perBroker: broker.name !== "" });
+    if (problem !== null) throw kafkaError("INVALID_CONFIG", problem);
+  }
+}
+
 /** Alters configs of one resource atomically. */
 export async function alterConfigs(
   call: AnyCall,
@@ -164,6 +188,7 @@ export async function alterConfigs(
   changes: readonly ConfigChange[],
   { validateOnly }: AlterOptions = { validateOnly: false },
 ): Promise<Response> {
+  if (resource.type === "broker") requireApplicable(resource, changes);
   const { responses } = await call.quorumClient.write(
     "incrementalAlterConfigs",
     { resources: [alteration(resource, changes)], validateOnly },

@@ -5,7 +5,7 @@
 
 import * as v from "valibot";
 import type { LogFilter } from "../../../src/controller/api/api.ts";
-import { LOG_RECORD_TYPES } from "../../../src/controller/reads/read-log.ts";
+import { LOG_RECORD_SCHEMAS } from "../../../src/controller/reads/record-json.ts";
 import { badRequest, type HttpError } from "../http/kafka-error.ts";
 import { responseBody, responseStream } from "../routing/bodies.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
@@ -56,10 +56,10 @@ interface FilterQuery {
 function filterOf({ type, topic, broker }: FilterQuery): { readonly filter?: LogFilter } {
   if (type === undefined && topic === undefined && broker === undefined) return {};
   const types = type === undefined ? null : type.split(",");
-  const unknown = types?.find((name) => !LOG_RECORD_TYPES.includes(name));
+  const unknown = types?.find((name) => !LOG_RECORD_SCHEMAS.has(name));
   if (unknown !== undefined) {
     throw badRequest(
-      `Query parameter "type" has the unknown record type ${JSON.stringify(unknown.slice(0, 100))}. Allowed: ${LOG_RECORD_TYPES.join(", ")}.`,
+      `Query parameter "type" has the unknown record type ${JSON.stringify(unknown.slice(0, 100))}. Allowed: ${[...LOG_RECORD_SCHEMAS.keys()].join(", ")}.`,
     );
   }
   return { filter: { types, topic: topic ?? null, brokerId: broker ?? null } };

@@ -1,6 +1,7 @@
 /** Routes that list and describe partitions and their replicas. */
 
 import type { DescribedPartition } from "../../../src/controller/api/read-result.ts";
+import { partitionRangeText } from "../../../src/state/model/topic-name.ts";
 import { kafkaError, notFound } from "../http/kafka-error.ts";
 import {
   brokerId,
@@ -36,13 +37,17 @@ async function readPartition(
   const topic = requireTopicName(call.params.topic_name);
   const index = call.params.partition_id;
   const range = { from: index, limit: 1 };
-  const { partitions } = await call.quorumClient.read({
+  const { topic: found, partitions } = await call.quorumClient.read({
     what: "topic",
     name: topic,
     partitions: range,
   });
   const [partition] = partitions;
-  if (partition === undefined) throw kafkaError("UNKNOWN_TOPIC_OR_PARTITION", null);
+  if (found === null) throw kafkaError("UNKNOWN_TOPIC_OR_PARTITION", null);
+  if (partition === undefined) {
+    const message = `Partition ${index} of topic ${topic} does not exist. ${partitionRangeText(found.partitionCount)}`;
+    throw kafkaError("UNKNOWN_TOPIC_OR_PARTITION", message);
+  }
   return { topic, index, partition };
 }
 

@@ -3,6 +3,8 @@
 import * as v from "valibot";
 import { ZERO_UUID } from "../../../src/base/uuid.ts";
 import type { ReadResult } from "../../../src/controller/api/read-result.ts";
+import { suggestion } from "../../../src/state/configs/similar-names.ts";
+import { TOPIC_CONFIGS } from "../../../src/state/configs/topic-config.ts";
 import { HttpError, kafkaError, requireNoError, unavailable } from "../http/kafka-error.ts";
 import { readVisible } from "../quorum/read-visible.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
@@ -130,6 +132,16 @@ function taggedTopic(
   return { ...topic, replicationFactor };
 }
 
+/** Adds similar names to Kafka's message about an unknown config. */
+function withSuggestion(message: string | null): string | null {
+  const [, unknown] = /^Unknown topic config name: (.+)$/.exec(message ?? "") ?? [];
+  if (unknown === undefined) return message;
+  // A config that needs a newer metadata.version is unknown too.
+  const known = TOPIC_CONFIGS.map(({ name }) => name).filter((name) => name !== unknown);
+  const hint = suggestion(unknown, known);
+  return hint === "" ? message : `${message}.${hint}`;
+}
+
 const create = route({
   method: "POST",
   path: TOPICS,
@@ -203,7 +215,7 @@ const create = route({
     const { topics } = await call.quorumClient.write("createTopics", request, options);
     const [created] = topics;
     if (created === undefined) throw new Error("Cannot read the response: it has no topic");
-    requireNoError(created.errorCode, created.errorMessage);
+    requireNoError(created.errorCode, withSuggestion(created.errorMessage));
     const topic = topicJson(links, {
       name: created.name,
       topicId: created.topicId === ZERO_UUID ? null : created.topicId,

@@ -16,7 +16,7 @@ test("cached responses depend on the URL", async () => {
 
 test("cached responses are not used after a topic was deleted and created again", async () => {
   const gateway = LiveGateway.formatted();
-  await gateway.join(1);
+  await gateway.join(101);
   const create = { topic_name: "a", partitions_count: 1, replication_factor: 1 };
   const ids = new Set<string>();
   const etags = new Set<string | null>();

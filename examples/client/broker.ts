@@ -1,7 +1,8 @@
 // Registers a broker, keeps its session alive, and follows the metadata log until Ctrl-C.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { QuorateClient } from "quorate/client";
+// In your own project, import from "quorate/client".
+import { QuorateClient } from "../../src/client/quorate-client.ts";
 
 const BROKER_ID = 100;
 const HEARTBEAT_INTERVAL_MS = 2000;
@@ -11,7 +12,8 @@ const client = new QuorateClient({
   token: process.env.QUORATE_TOKEN,
 });
 const stop = new AbortController();
-process.once("SIGINT", () => stop.abort());
+// Not `once`: under `npm run`, one Ctrl-C arrives twice.
+process.on("SIGINT", () => stop.abort());
 
 const { value: registration, offset: registeredAt } = await client.brokers.register({
   broker_id: BROKER_ID,
@@ -23,9 +25,11 @@ console.log(`Registered broker ${BROKER_ID} with epoch ${registration.broker_epo
 let readOffset = -1;
 
 async function followLog() {
-  for await (const record of client.log.feed({ from: registeredAt, signal: stop.signal })) {
+  for await (const record of client.log.feed({ from: registeredAt ?? 0, signal: stop.signal })) {
     readOffset = record.offset;
-    if (record.type !== "NO_OP_RECORD")
+    // The check of `type` gives `data` the fields of that record type.
+    if (record.type === "TOPIC_RECORD") console.log(record.offset, `new topic ${record.data.name}`);
+    else if (record.type !== "NO_OP_RECORD")
       console.log(record.offset, record.type, JSON.stringify(record.data));
   }
 }

@@ -1,0 +1,112 @@
+/** The HTTP API refuses likely mistakes, and says what is allowed instead. */
+import { beforeAll, expect, test } from "vitest";
+import { partitionOf } from "../../../../cli/command/arguments.ts";
+import { startReassignment } from "../../../../cli/operations/reassignment-commands.ts";
+import { explain } from "../../../../host/output/explain.ts";
+import { liveClient } from "../../client/live-client.ts";
+import { LiveGateway } from "../live-gateway.ts";
+
+const gateway = LiveGateway.formatted();
+const { client } = liveClient(gateway);
+
+beforeAll(async () => {
+  await gateway.join(11);
+  await client.topics.create({ topic_name: "greetings", partitions_count: 3 });
+});
+
+test.each([
+  [
+    "/brokers/11/configs",
+    "log.retention.hours=1",
+    "log.retention.hours cannot be changed while a broker runs. Set log.retention.ms instead.",
+  ],
+  [
+    "/brokers/11/configs",
+    "broker.rack=a",
+    "broker.rack cannot be changed while a broker runs. Set it in the properties file of the broker, and restart the broker.",
+  ],
+  [
+    "/brokers/11/configs",
+    "ssl.key.password=hunter2",
+    "ssl.key.password can be changed only for one listener. Set listener.name.<listener>.ssl.key.password.",
+  ],
+  [
+    "/broker-configs",
+    "listener.name.a.ssl.key.password=hunter2",
+    "listener.name.a.ssl.key.password cannot be a default of all brokers. Set it on each broker.",
+  ],
+  [
+    "/broker-configs",
+    "log.retention.ms=7d",
+    "Invalid value 7d for configuration log.retention.ms: Not a number of type LONG",
+  ],
+  [
+    "/broker-configs",
+    "num.io.threads=many",
+    "Invalid value many for configuration num.io.threads: Expected a value of type INT",
+  ],
+])("%s refuses %s, which a broker would ignore, also in a dry run", async (path, pair, message) => {
+  const [name, value] = pair.split("=");
+  for (const { status, body } of [
+    await gateway.ask("PUT", `${path}/${name}`, { value }),
+    await gateway.ask("POST", `${path}:alter`, { data: [{ name, value }], validate_only: true }),
+  ]) {
+    expect([status, body]).toEqual([400, { error_code: 40002, message }]);
+  }
+});
+
+test("the Kafka protocol stores an ignored broker config as Apache does, and HTTP can remove it", async () => {
+  const configs = [{ name: "log.retention.hours", configOperation: 0, value: "1" }];
+  const resources = [{ resourceType: 4, resourceName: "11", configs }];
+  gateway.cluster.callAsPeer(gateway.cluster.leader(), "incrementalAlterConfigs", { resources });
+  await client.brokerConfigs.reset(11, "log.retention.hours");
+  const { value } = await client.log.read({ types: ["CONFIG_RECORD"], broker: 11 });
+  expect(value.data.map(({ data }) => data.value)).toEqual(["1", null]);
+});
+
+test.each([
+  ["retention", " Did you mean retention.ms or retention.bytes or local.retention.ms?"],
+  ["retnetion.ms", " Did you mean retention.ms?"],
+  ["log.cleanup.policy", " Did you mean cleanup.policy?"],
+  ["colour", ""],
+])("the error for the unknown topic config %s suggests similar names", async (name, hint) => {
+  const config = { name, value: "7" };
+  const clusterId = await client.cluster.id();
+  await expect(client.topicConfigs.set("greetings", config)).rejects.toMatchObject({
+    message: `Config ${name} cannot be found for TOPIC greetings in cluster ${clusterId}.${hint}`,
+  });
+  await expect(client.topics.create({ topic_name: "t", configs: [config] })).rejects.toMatchObject({
+    message: `Unknown topic config name: ${name}${hint && `.${hint}`}`,
+  });
+});
+
+test("the error for an unknown partition names the partitions of the topic", async () => {
+  const assignments = [{ topic_name: "greetings", partition_id: 7, replicas: [11] }];
+  for (const call of [
+    () => startReassignment(client, "greetings/7", undefined, { replicas: [11] }),
+    () => client.operations.start({ goal: "assignments", assignments }),
+  ]) {
+    expect(await call().then(() => "", explain)).toMatch(
+      /^Partition 7 of topic '?greetings'? does not exist\. The topic has partitions 0 to 2\. \(request/,
+    );
+  }
+});
+
+test("commands accept a partition as two arguments, and in the form in which they print it", () => {
+  expect(partitionOf("greetings/0", undefined)).toEqual(["greetings", 0]);
+  expect(partitionOf("greetings", 0)).toEqual(["greetings", 0]);
+  expect(partitionOf("greetings", undefined)).toEqual(["greetings", undefined]);
+  expect(() => partitionOf("greetings/0", 1)).toThrow(
+    "greetings/0 already names a partition. Omit 1.",
+  );
+});
+
+test("a broker cannot register over HTTP with the id of a voter", async () => {
+  const listeners = [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092 }];
+  await expect(client.brokers.register({ broker_id: 1, listeners })).rejects.toMatchObject({
+    status: 400,
+    message:
+      'Field "broker_id" is 1, the node id of a controller. Each broker needs an id that no controller has.',
+  });
+  expect(await client.brokers.list().all()).toMatchObject([{ broker_id: 11 }]);
+});
