@@ -41,13 +41,15 @@ function runWranglerDev({ httpPort }: { readonly httpPort: number }): void {
   void stopSignal().then(() => child.kill());
 }
 
+/** The request equals the first one of the README. With another id, a reader who sends both would get 409. */
 function printNextSteps(url: string): void {
   const lines = [
     "",
     "To create a cluster, run this in a second terminal, in the same folder:",
     "",
     `  . ./${DEV_VARS}`,
-    `  curl ${url}/kafka/v3/clusters --json '{}' --oauth2-bearer $BOOTSTRAP_TOKEN`,
+    `  curl ${url}/kafka/v3/clusters --oauth2-bearer $BOOTSTRAP_TOKEN \\`,
+    `    --json '{"cluster_id":"demo"}'`,
     "",
     "The response contains the access token of the cluster.",
     `Next steps: docs/getting-started/http-walkthrough.md. API reference: ${url}/docs`,

@@ -42,7 +42,7 @@ async function scan(url: string): Promise<string[]> {
 async function sendReadmeRequests(cwd: string, port: string): Promise<void> {
   const shell = new GuideShell(onTestFinished);
   await shell.run(`cd ${cwd}`);
-  const steps = stepsOf("README.md", { 8787: port });
+  const steps = stepsOf("README.md", { 8787: port }).filter(({ command }) => command !== "");
   expect(steps.filter(({ expected }) => expected !== undefined)).toHaveLength(3);
   for (const step of steps) await shell.check(step);
 }
