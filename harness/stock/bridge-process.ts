@@ -1,9 +1,10 @@
 /** One `quorate bridge` process that listens on a loopback address of its own. */
 
-import { type ChildProcess, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { MAIN } from "../command.ts";
 import { waitUntil } from "../kafka/deadline.ts";
+import { waitMs } from "../wait.ts";
 
 const PRELOAD = new URL("./own-loopback.ts", import.meta.url).href;
 const START_TIMEOUT_MS = 120_000;
@@ -15,11 +16,8 @@ interface BridgeOptions {
 }
 
 export class BridgeProcess {
-  /** What the current or last run has printed on both streams. */
-  output = "";
   readonly #options: BridgeOptions;
-  #child: ChildProcess | undefined;
-  #exited: Promise<unknown> = Promise.resolve();
+  #run: Run | undefined;
 
   constructor(options: BridgeOptions) {
     this.#options = options;
@@ -27,25 +25,57 @@ export class BridgeProcess {
 
   /** Resolves when the bridge listens. Rejects with its output if it exits before. */
   async start(): Promise<void> {
-    const { url, token, address } = this.#options;
-    const args = ["--no-warnings", "--import", PRELOAD, MAIN, "bridge", "--url", url];
-    // With npm_lifecycle_event the command ends with its parent.
-    const own = { QUORATE_TOKEN: token, OWN_LOOPBACK: address, npm_lifecycle_event: "test" };
-    const child = spawn(process.execPath, args, { env: { ...process.env, ...own } });
-    this.#child = child;
-    this.#exited = once(child, "close");
-    this.output = "";
-    for (const stream of [child.stdout, child.stderr])
-      stream.setEncoding("utf8").on("data", (text: string) => (this.output += text));
-    await waitUntil("the bridge listens", START_TIMEOUT_MS, () => {
-      if (child.exitCode !== null) throw new Error(`The bridge has exited:\n${this.output}`);
-      return this.output.includes("Press Ctrl-C");
-    });
+    this.#run = await load(this.#options);
+    await this.#run.listen();
+  }
+
+  /**
+   * Replaces the process, and leaves the ports closed for `downMs`. The next process is loaded first, because on a busy machine
+   * that can take longer than the session of a broker.
+   */
+  async restart(signal: NodeJS.Signals, downMs: number): Promise<void> {
+    const next = await load(this.#options);
+    await this.stop(signal);
+    this.#run = next;
+    await waitMs(downMs);
+    await next.listen();
   }
 
   /** Sends a signal, and waits for the exit. */
   async stop(signal: NodeJS.Signals = "SIGTERM"): Promise<void> {
-    this.#child?.kill(signal);
-    await this.#exited;
+    await this.#run?.stop(signal);
   }
+}
+
+interface Run {
+  listen(): Promise<void>;
+  stop(signal: NodeJS.Signals): Promise<unknown>;
+}
+
+/** Starts a process, and resolves when it is about to open its ports. */
+async function load({ url, token, address }: BridgeOptions): Promise<Run> {
+  const args = ["--no-warnings", "--import", PRELOAD, MAIN, "bridge", "--url", url];
+  // With npm_lifecycle_event the command ends with its parent.
+  const own = { QUORATE_TOKEN: token, OWN_LOOPBACK: address, npm_lifecycle_event: "test" };
+  const child = spawn(process.execPath, args, { env: { ...process.env, ...own } });
+  const exited = once(child, "close");
+  let output = "";
+  for (const stream of [child.stdout, child.stderr])
+    stream.setEncoding("utf8").on("data", (text: string) => (output += text));
+  const untilPrinted = (text: string) =>
+    waitUntil(`the bridge prints "${text}"`, START_TIMEOUT_MS, () => {
+      if (child.exitCode !== null) throw new Error(`The bridge has exited:\n${output}`);
+      return output.includes(text);
+    });
+  await untilPrinted("Loaded");
+  return {
+    async listen() {
+      child.stdin.end();
+      await untilPrinted("Press Ctrl-C");
+    },
+    stop(signal) {
+      child.kill(signal);
+      return exited;
+    },
+  };
 }

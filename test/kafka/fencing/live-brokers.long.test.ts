@@ -10,6 +10,8 @@ import { waitMs } from "../../../harness/wait.ts";
 const ROUNDS = Number(process.env.QUORATE_ROUNDS ?? 2);
 const BROKERS = ["3.9.2", "4.4.0", "4.4.0"].map((version) => ({ version }));
 const SUSPENSION_MS = 5000;
+/** Longer than the grace period of early fencing, and than the start of a bridge on an idle machine. */
+const BRIDGE_DOWN_MS = 1500;
 /** Longer than the 2 s after which a broker gives up a request. */
 const BUSY_MS = 2500;
 const BUSY_THREADS_PER_CORE = 8;
@@ -45,8 +47,7 @@ const FAULTS: readonly Fault[] = [
     async inject(_, { bridge, link }, isOddRound) {
       // On machines a proxy restarts instead. The controller sees the same closures as after a crash.
       if (bridge === undefined) return link.end();
-      await bridge.stop(isOddRound ? "SIGKILL" : "SIGTERM");
-      await bridge.start();
+      await bridge.restart(isOddRound ? "SIGKILL" : "SIGTERM", BRIDGE_DOWN_MS);
     },
   },
   {
