@@ -121,7 +121,8 @@ export function keepsUp(
 
 /**
  * Refuses a change if the new voter, or a majority of the new set, is not caught up. The new set takes effect at once
- * and has to commit its own record, so such a change would stop all commits.
+ * and has to commit its own record, so without a caught-up majority all commits would stop. A new voter that is behind
+ * can also raise the size of the majority without helping to reach it.
  */
 function lagRefusal(
   core: Core,

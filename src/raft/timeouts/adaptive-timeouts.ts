@@ -6,8 +6,8 @@
  * check takes much longer, at the latest after the configured fetch timeout. The round trip of the network is estimated
  * separately, because it varies much less than the delays of a busy machine.
  *
- * Backoff lengthens it. Suppose that the disks need 3 s for a write, so that every leader misses the fetch timeout of 2
- * s. Each expiry adds a step. The first step turns the early suspicion off, which leaves Kafka's behaviour. Each
+ * Backoff lengthens it. Suppose that the disks need 3 s for a write, so that every leader misses the fetch timeout of
+ * 2 s. Each expiry adds a step. The first step turns the early suspicion off, which leaves Kafka's behaviour. Each
  * further step doubles the timeouts, until a leader can commit. A series of timely fetches removes all steps.
  */
 
