@@ -12,7 +12,10 @@ const NEW_CONTROLLER_MS = 3000;
 /** Resolves when no further message can be affected, with the ids of the brokers that may rightly be fenced once. */
 type Fault = (cluster: StockCluster) => Promise<readonly number[]>;
 
-/** In the order of a run. The crash follows faults that warm up the code for leader changes in the JVMs. */
+/**
+ * In the order of a run. The first faults warm up the code for leader changes in the JVMs. The faults with short waits come before
+ * the first restart of a broker, because a JVM that has just started delays messages by a second or more.
+ */
 export const FAULTS: Readonly<Record<FaultName, Fault>> = {
   async longFreeze(cluster) {
     await freeze(cluster, 11, 15_000);
@@ -30,16 +33,20 @@ export const FAULTS: Readonly<Record<FaultName, Fault>> = {
     await cluster.untilInSync();
     return [];
   },
-  async crash(cluster) {
-    await cluster.broker(12).kill();
-    await waitMs(AFTERMATH_MS);
-    return [12];
+  async none() {
+    await waitMs(NEW_CONTROLLER_MS);
+    return [];
   },
   async controller(cluster) {
     await (await cluster.activeController()).kill();
     await cluster.activeController();
     await waitMs(NEW_CONTROLLER_MS);
     return [];
+  },
+  async crash(cluster) {
+    await cluster.broker(12).kill();
+    await waitMs(AFTERMATH_MS);
+    return [12];
   },
   async rollingRestart(cluster) {
     for (const broker of cluster.brokers) {

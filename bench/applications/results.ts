@@ -12,6 +12,7 @@ export const FAULT_LABELS = {
   controller: "The active controller crashes",
   controllerAndBroker: "The active controller and a broker crash",
   lostLinks: "All links to the controllers are down for 15 s",
+  none: "No fault",
 };
 export type FaultName = keyof typeof FAULT_LABELS;
 export const FAULT_NAMES = Object.keys(FAULT_LABELS) as FaultName[];
@@ -124,7 +125,7 @@ function targetText(run: ApplicationRun, side: SideName): string {
 }
 
 function noGainText(run: ApplicationRun, side: SideName): string {
-  const labels = FAULT_NAMES.flatMap((fault) => {
+  const labels = FAULT_NAMES.filter((fault) => fault !== "none").flatMap((fault) => {
     const label = `"${FAULT_LABELS[fault]}"`;
     const ours = outcomeOf(run, side, fault);
     const theirs = outcomeOf(run, "apache", fault);

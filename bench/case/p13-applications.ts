@@ -15,6 +15,8 @@ import type { Case, Measuring, RowSpec } from "./case.ts";
 
 const BROKERS = Array.from({ length: 3 }, () => ({ version: "4.4.0" }));
 const INTERVAL_MS = 20;
+/** Quorate's share of the producer's wait. Brokers and clients need the rest to change the leaders. */
+const FENCING_TIME = "time from the crash of a broker to its fencing, ms";
 /** The time for clients to find the preferred leaders, which must not count for the next fault. */
 const SETTLE_MS = 1000;
 
@@ -81,6 +83,7 @@ async function measure(
     add(FAILED_SENDS, (await traffic.takeWaits()).failedSends.length);
     await image.catchUp();
     const earlierFencings = image.fencings.length;
+    const startMs = Date.now();
     const failedIds = await FAULTS[fault](cluster);
     const { producerWaitMs, consumerWaitMs, failedSends } = await traffic.takeWaits();
     await image.catchUp();
@@ -91,6 +94,9 @@ async function measure(
     add(faultMetric(fault, "consumer, ms"), consumerWaitMs, "ms");
     add(faultMetric(fault, "wrong fencings"), wrongFencings);
     add(FAILED_SENDS, failedSends.length);
+    const fencing = cluster.events("broker-fenced").at(-1);
+    if (fault === "crash" && fencing !== undefined)
+      add(FENCING_TIME, Date.parse(String(fencing.time)) - startMs, "ms");
     recorder.progress(
       `${side}, ${fault}: ${producerWaitMs} / ${consumerWaitMs} ms (${wrongFencings})`,
     );
