@@ -3,7 +3,8 @@
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
-import { isLongRun, LAYERS, type Layer } from "./test/layers.ts";
+import { isLongRun, isResumedRun, LAYERS, type Layer } from "./test/layers.ts";
+import { readPassedFiles, recordPassedFiles } from "./test/passed-files.ts";
 
 /** Timeouts only end a test that hangs. */
 function timeouts(minutes: number) {
@@ -52,8 +53,14 @@ const OPTIONS: Record<Layer, TestProjectInlineConfiguration["test"]> = {
   },
 };
 
+const LEFT_OUT = [
+  ...(isLongRun() ? [] : ["**/*.long.test.ts"]),
+  ...(isResumedRun() ? readPassedFiles().map(({ path }) => path) : []),
+];
+
 export default defineConfig({
   test: {
+    ...(isResumedRun() && { reporters: ["default", recordPassedFiles()], passWithNoTests: true }),
     maxWorkers: availableParallelism(),
     teardownTimeout: 60_000,
     projects: LAYERS.map((name, groupOrder) => {
@@ -62,7 +69,7 @@ export default defineConfig({
         test: {
           name,
           include: [`test/${name}/**/*.test.ts`, ...include],
-          exclude: isLongRun() ? exclude : [...exclude, "**/*.long.test.ts"],
+          exclude: [...exclude, ...LEFT_OUT],
           sequence: { groupOrder },
           setupFiles: ["test/support/property-seed.ts"],
           ...timeouts(10),

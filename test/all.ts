@@ -1,11 +1,16 @@
-/** `npm run test:all`: runs the layers with their long tests, also after a failure, and prints the time of each. */
+/**
+ * `npm run test:all`: runs the layers with their long tests, also after a failure, and prints the time of each.
+ * With `--resume` it continues the previous run: only the files that have not passed yet run again.
+ */
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { readdirSync } from "node:fs";
+import { readdirSync, rmSync } from "node:fs";
 import { constants, setPriority } from "node:os";
 import { join } from "node:path";
+import { parseArgs } from "node:util";
 import { LAYERS, type Layer } from "./layers.ts";
+import { PASSED_FOLDER, readPassedFiles } from "./passed-files.ts";
 
 /** Tests of one layer. Without `paths`, all of them. */
 interface Part {
@@ -14,7 +19,9 @@ interface Part {
 }
 
 /** About half of the time of the layer `kafka`. */
-const MIXED_PATHS = ["test/kafka/mixed", "test/kafka/replacement", "test/kafka/migration"];
+const MIXED_PATHS = ["mixed", "replacement", "migration", "fencing"].map(
+  (name) => `test/kafka/${name}`,
+);
 const OTHER_KAFKA_PATHS = readdirSync(join(import.meta.dirname, "kafka"))
   .map((name) => `test/kafka/${name}`)
   .filter((path) => !MIXED_PATHS.includes(path));
@@ -48,9 +55,8 @@ function addToSummary(name: string, hasPassed: boolean, startMs: number): void {
 
 async function runPart(layer: Layer, { lane, paths = [] }: Part): Promise<void> {
   const startMs = performance.now();
-  const child = spawn(process.execPath, [MAIN, layer, ...paths, "--long", "--maxWorkers=1"], {
-    stdio: ["ignore", "inherit", "inherit"],
-  });
+  const args = [MAIN, layer, ...paths, "--long", "--resume", "--maxWorkers=1"];
+  const child = spawn(process.execPath, args, { stdio: ["ignore", "inherit", "inherit"] });
   // Threads inherit the priority, so it is set before the child has started those of the simulator.
   if (lane === "simulator") setPriority(child.pid!, constants.priority.PRIORITY_BELOW_NORMAL);
   const [exitCode] = await once(child, "exit");
@@ -58,6 +64,8 @@ async function runPart(layer: Layer, { lane, paths = [] }: Part): Promise<void> 
   addToSummary(paths.length > 0 ? `${layer}, ${lane}` : layer, exitCode === 0, startMs);
 }
 
+const { values } = parseArgs({ options: { resume: { type: "boolean" } } });
+if (!values.resume) rmSync(PASSED_FOLDER, { recursive: true, force: true });
 const parts = LAYERS.flatMap((layer) => PARTS[layer].map((part) => ({ layer, part })));
 const lanes = Map.groupBy(parts, ({ part }) => part.lane);
 await Promise.all(
@@ -66,4 +74,6 @@ await Promise.all(
   }),
 );
 addToSummary("all", process.exitCode !== 1, 0);
+for (const [commit, files] of Map.groupBy(readPassedFiles(), (file) => file.commit))
+  summary.push(`${files.length} files passed on commit ${commit}`);
 process.stdout.write(`\n${summary.join("\n")}\n`);

@@ -10,5 +10,7 @@ test.each([
   ["test/browser/load.test.ts", "test/browser/load.test.ts", false],
   ["test/sim/runs/seeds.long", "test/sim/runs/seeds.long", true],
 ])("npm test -- %s runs vitest %s; with long tests: %s", (args, vitestArgs, isLong) => {
-  expect(selectTests(args.split(" "))).toEqual({ vitestArgs: vitestArgs.split(" "), isLong });
+  const selected = { vitestArgs: vitestArgs.split(" "), isLong };
+  expect(selectTests(args.split(" "))).toEqual({ ...selected, isResumed: false });
+  expect(selectTests([...args.split(" "), "--resume"])).toEqual({ ...selected, isResumed: true });
 });
