@@ -4,6 +4,7 @@ import type { KafkaQuorum, KafkaQuorumMemberList } from "../../src/client/genera
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { faultSentence, faultsOfMembers } from "../../src/client/sentences/faults.ts";
+import { awaitsReplacement, replacementAdvice } from "./voter-state.ts";
 
 /** The exit status for each state of the quorum. */
 export const EXIT_STATUS = { healthy: 0, degraded: 2, unavailable: 3 } as const;
@@ -47,10 +48,13 @@ export function lagProblems(quorum: KafkaQuorum, members: KafkaQuorumMemberList)
   const nowMs = Math.max(...quorum.voters.map((voter) => voter.last_caught_up_timestamp_ms));
   // A follower knows only the elections in its copy of the log.
   const electedMs = (quorum.last_leader_change ?? quorum.elections[0])?.timestamp_ms ?? -1;
-  return quorum.voters.flatMap(({ replica_id: id, lag, last_caught_up_timestamp_ms: atMs }) => {
+  return quorum.voters.flatMap((voter) => {
+    const { replica_id: id, lag, last_caught_up_timestamp_ms: atMs } = voter;
     const behindMs = nowMs - Math.max(atMs, electedMs);
     const data = members.data.filter(({ controller_id }) => controller_id === id);
-    if (behindMs < BEHIND_AFTER_MS || memberProblems({ ...members, data }).length > 0) return [];
+    if (memberProblems({ ...members, data }).length > 0) return [];
+    if (awaitsReplacement(quorum, voter)) return replacementAdvice(id);
+    if (behindMs < BEHIND_AFTER_MS) return [];
     return `Controller ${id} has not caught up with the leader for ${Math.floor(behindMs / 1000)} s (lag ${lag}). Check that it runs, and its disk and network.`;
   });
 }

@@ -144,7 +144,7 @@ export class VoterChanges {
     if (voter === undefined) return this.add(id);
     if (isRunning(voter)) {
       print(
-        `Controller ${id} runs as a voter with the directory ${voter.directory_id}. To replace that directory, stop the controller, start it with a new one, and repeat this command.`,
+        `Controller ${id} runs as a voter with the directory ${voter.directory_id}, so nothing needs to be replaced. To give it another directory, stop the controller, start it with a new one, and repeat this command.`,
       );
       return;
     }
@@ -181,7 +181,7 @@ export class VoterChanges {
           observer.last_fetch_timestamp_ms > fetchedMs
         ) {
           throw new Error(
-            `Controller ${id} is a voter with another directory. Run \`quorate voter replace ${id} ${id}\`.`,
+            `Controller ${id} is a voter with another directory. Run \`quorate voter replace ${id}\`.`,
           );
         }
         isAdded = false;

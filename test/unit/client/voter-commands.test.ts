@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { readStatus } from "../../../cli/command/status.ts";
 import { VoterChanges } from "../../../cli/command/voter-changes.ts";
 import { listVoters } from "../../../cli/command/voter-state.ts";
+import { verifyQuorum } from "../../../cli/transfer/verify-command.ts";
 import { LiveGateway } from "../gateway/live-gateway.ts";
 import { quorumOf } from "./voter-quorum.ts";
 
@@ -98,11 +99,38 @@ test("a new directory replaces the previous one only after it has caught up, and
   cluster.replaceDisk(id);
   gateway.revive(id);
   cluster.run(3000);
-  await expect(changes.add(id)).rejects.toThrow(`Run \`quorate voter replace ${id} ${id}\``);
+  await expect(changes.add(id)).rejects.toThrow(`Run \`quorate voter replace ${id}\``);
   await changes.replace(id, id);
   expect(lines.at(-1)).toBe(`Controller ${id} is now a voter.`);
   await changes.replace(id, id);
   expect(lines.at(-1)).toContain(`runs as a voter with the directory ${NEW_DIRECTORY}`);
+});
+
+test("status and verify fail with the remedy until the new directory of a controller is a voter", async () => {
+  const { gateway, cluster, client, changes, follower, directories } = quorumOf(3, 3);
+  const id = follower();
+  const findings = async () => {
+    const { health, lines } = await readStatus(client);
+    const { controllers } = await verifyQuorum(client, () => undefined);
+    return {
+      health,
+      last: lines.at(-1),
+      unequal: controllers.filter((one) => one.state !== "equal"),
+    };
+  };
+  gateway.kill(id);
+  directories.set(id, NEW_DIRECTORY);
+  cluster.replaceDisk(id);
+  gateway.revive(id);
+  cluster.run(6000);
+  const detail = `Controller ${id} runs with a new directory, which is not a voter yet. Run \`quorate voter replace ${id}\`.`;
+  expect(await findings()).toEqual({
+    health: "degraded",
+    last: detail,
+    unequal: [{ id, state: "unavailable", digest: null, detail }],
+  });
+  await changes.replace(id, id);
+  expect(await findings()).toMatchObject({ health: "healthy", unequal: [] });
 });
 
 test("the list and the status show a controller that observes, and a voter that has just stopped does not count", async () => {
