@@ -8,6 +8,7 @@ import { TOKEN_ADVICE } from "../../host/bridge/link.ts";
 import { VoterFollower } from "../../host/bridge/voter-follower.ts";
 import { checkPortsFree } from "../../host/network/ports.ts";
 import { describeBroker } from "../../host/output/broker-properties.ts";
+import { tlsAdviceFor } from "../../host/output/explain.ts";
 import type { KafkaQuorum } from "../../src/client/generated/types.ts";
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
@@ -84,9 +85,15 @@ export async function waitForQuorum(
       if (!(error instanceof QuorateError)) throw error;
       if (error.status === 401 || error.status === 403)
         throw new Error(`${error.message} ${TOKEN_ADVICE}`, { cause: error });
-      if (error.message !== lastMessage) print(`Waiting for the cluster: ${error.message}`);
+      if (error.message !== lastMessage) printReason(error, print);
       lastMessage = error.message;
       await wait(retryMs);
     }
   }
+}
+
+function printReason({ message, status }: QuorateError, print: (line: string) => void): void {
+  print(`Waiting for the cluster: ${message}`);
+  const advice = status === null ? tlsAdviceFor(message) : null;
+  if (advice !== null) print(advice);
 }

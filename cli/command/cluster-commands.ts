@@ -134,7 +134,13 @@ async function create(given: string | undefined, options: Options): Promise<void
     cluster_id: options.clusterId,
     first_port: options.kafkaPort,
   };
+  // A repeated creation succeeds like the first one. The creation also reports any other error of this request.
+  const earlier = await client.registry.get(name).catch(() => null);
   const { value } = await client.cluster.create({ ...settings, ...identity });
+  if (earlier?.value.state === "active")
+    note(
+      `Cluster ${name} exists already, and keeps its brokers and topics. For a new one, run: quorate cluster create <name>`,
+    );
   const { access_token: token, bridge_command: bridge, url = options.url } = value;
   note(`Cluster ${value.name ?? name} has the id ${value.cluster_id} and the URL ${url}`);
   if (token !== undefined) note("Keep the access token of its administrator, for QUORATE_TOKEN:");

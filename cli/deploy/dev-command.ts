@@ -48,7 +48,7 @@ function printNextSteps(url: string): void {
     "To create a cluster, run this in a second terminal, in the same folder:",
     "",
     `  . ./${DEV_VARS}`,
-    `  curl ${url}/kafka/v3/clusters --oauth2-bearer $BOOTSTRAP_TOKEN \\`,
+    `  curl ${url}/kafka/v3/clusters --oauth2-bearer "$BOOTSTRAP_TOKEN" \\`,
     `    --json '{"cluster_id":"demo"}'`,
     "",
     "The response contains the access token of the cluster.",

@@ -75,7 +75,13 @@ async function unregisterBroker(client: QuorateClient, id: number, options: Conf
   if (!options.yes) {
     const { value } = await client.brokers.get(id);
     const sentences = [
-      `This unregisters broker ${id}, which is ${brokerState(value)} and has ${counted(partitions.length, "replica")}. Replicas are not moved to other brokers.`,
+      `This unregisters broker ${id}, which is ${brokerState(value)} and has ${counted(partitions.length, "replica")}.`,
+      ...(partitions.length > 0
+        ? [
+            `Replicas are not moved to other brokers: \`quorate broker decommission ${id}\` does that.`,
+          ]
+        : []),
+      ...(value.is_fenced ? [] : ["A running broker registers again only after a restart."]),
       ...partitionSentence(
         "Partitions that go offline, because no other replica is in sync",
         dependent,

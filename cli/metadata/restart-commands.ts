@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
-import { explain } from "../../host/output/explain.ts";
+import { explain, withoutRequestId } from "../../host/output/explain.ts";
 import type { StopQuery } from "../../src/client/areas/brokers.ts";
 import { NOT_POSSIBLE_YET } from "../../src/client/areas/quorum.ts";
 import type { KafkaStopCheck, QuorateClient } from "../../src/client/quorate-client.ts";
@@ -229,8 +229,8 @@ async function repeatUntil(endMs: number, stage: () => Promise<Attempt>): Promis
     const nowMs = performance.now();
     if (attempt.status !== NOT_YET_STATUS || nowMs >= endMs) return attempt;
     const [reason = ""] = attempt.lines;
-    if (reason !== printed) note(`Waiting. ${reason}`);
-    printed = reason;
+    if (withoutRequestId(reason) !== printed) note(`Waiting. ${reason}`);
+    printed = withoutRequestId(reason);
     // The check of a large cluster must not keep a controller busy.
     await sleep(Math.min(Math.max(POLL_MS, nowMs - startedMs), endMs - nowMs));
   }
@@ -258,8 +258,9 @@ async function check(
   const notes = value.has_min_isr_default ? [] : [UNKNOWN_DEFAULT];
   if (value.unavoidable_partitions === 0 || query.allowUnavoidable)
     return { value, lines, notes, status: value.is_ok ? 0 : NOT_YET_STATUS };
+  const remedy = value.broker_ids.length > 1 ? "Stop fewer brokers at a time, add" : "Add";
   notes.push(
-    `Waiting does not help ${counted(value.unavoidable_partitions, "partition")} with too few other replicas. Add replicas with \`quorate topic alter --replication-factor\`, or accept the effect with --allow-unavoidable.`,
+    `Waiting does not help ${counted(value.unavoidable_partitions, "partition")} with too few other replicas. ${remedy} replicas with \`quorate topic alter --replication-factor\`, or accept the effect with --allow-unavoidable.`,
   );
   return { value, lines, notes, status: UNAVOIDABLE_STATUS };
 }

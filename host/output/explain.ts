@@ -27,17 +27,31 @@ export function explain(error: unknown, principal = ""): string {
   return parts.join(" ");
 }
 
+/** The part of a line of `explain` that stays the same when the request is repeated. */
+export function withoutRequestId(line: string): string {
+  return line.replace(/ \(request \S+\)$/, "");
+}
+
+/** Advice for the message of a request that got no response; null unless its TLS handshake failed. */
+export function tlsAdviceFor(message: string): string | null {
+  if (message.includes("does not match certificate's altnames"))
+    return "Use a host name that the certificate lists. For an address, it needs a subjectAltName with IP: instead of DNS:.";
+  if (message.includes("certificate")) return "For a private certificate, set NODE_EXTRA_CA_CERTS.";
+  if (message.includes("wrong version number"))
+    return "This address does not use TLS. Try http://.";
+  return null;
+}
+
 function adviceFor(
   { status, errorCode, retryAfterMs, message }: QuorateError,
   principal: string,
 ): string | null {
   switch (status) {
     case null:
-      if (message.includes("certificate"))
-        return "For a private certificate, set NODE_EXTRA_CA_CERTS.";
-      if (message.includes("wrong version number"))
-        return "This address does not use TLS. Try http://.";
-      return "Is a quorum running there? Use --url for another address, or for several with commas.";
+      return (
+        tlsAdviceFor(message) ??
+        "Is a quorum running there? Use --url for another address, or for several with commas."
+      );
     case 400:
       return message.includes("All brokers are currently fenced")
         ? "The cluster has no broker that can take a replica. Start one, and retry when `quorate broker list` shows it as active."

@@ -43,7 +43,7 @@ async function sendReadmeRequests(cwd: string, port: string): Promise<void> {
   const shell = new GuideShell(onTestFinished);
   await shell.run(`cd ${cwd}`);
   const steps = stepsOf("README.md", { 8787: port }).filter(({ command }) => command !== "");
-  expect(steps.filter(({ expected }) => expected !== undefined)).toHaveLength(3);
+  expect(steps.filter(({ expected }) => expected !== undefined)).toHaveLength(4);
   for (const step of steps) await shell.check(step);
 }
 

@@ -95,7 +95,7 @@ async function accessTokenOf(
   // A controller that joins a running cluster gets the tokens with the log.
   if (!config.httpAuthenticationRequired || recover || noInitialControllers) return null;
   throw new Error(
-    "The HTTP API of this controller requires access tokens. Set BOOTSTRAP_TOKEN or BOOTSTRAP_TOKEN_FILE to the same random secret for all controllers. `quorate token first` then prints the token of the administrator.",
+    "The HTTP API of this controller requires access tokens. For a new cluster, set BOOTSTRAP_TOKEN or BOOTSTRAP_TOKEN_FILE to the same random secret for all controllers. `quorate token first` then prints the token of the administrator. A controller that joins an existing cluster needs no secret: format it with --no-initial-controllers, or in a static quorum with --recover.",
   );
 }
 

@@ -156,6 +156,7 @@ test("each read of the cluster succeeds or names what is missing, and states the
   expect(withoutAge).toEqual([]);
   expect(failed).toMatchInlineSnapshot(`
     {
+      "checkStop": 400,
       "downloadControllerCopy": 404,
       "getBrokerTask": 404,
       "getDiff": 400,

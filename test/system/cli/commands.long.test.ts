@@ -358,7 +358,11 @@ test("quorate cluster create needs the token of the deployment, and prints that 
   expect(await create(DEPLOYMENT_TOKEN)).toMatchObject({
     status: 0,
     stdout: expect.stringMatching(/^kr_\S+$/),
-    stderr: expect.stringContaining("has the id id"),
+    stderr: expect.stringMatching(/^Cluster default has the id id/),
+  });
+  expect(await create(DEPLOYMENT_TOKEN)).toMatchObject({
+    status: 0,
+    stderr: expect.stringMatching(/^Cluster default exists already, and keeps its brokers/),
   });
 });
 

@@ -124,7 +124,7 @@ test.each([
   ["", "-s -S SCRAM-SHA-512=[name=a,saltedpassword=YQ==]", "You must supply 'salt'"],
   ["", "-s -S SCRAM-SHA-512=[name=a,password=b,iterations=1]", "must be >= 4096"],
   ["quorate.typo=1", "-s", "Unknown property quorate.typo"],
-  [NETWORK, "-s", "Set BOOTSTRAP_TOKEN or BOOTSTRAP_TOKEN_FILE"],
+  [NETWORK, "-s", "set BOOTSTRAP_TOKEN or BOOTSTRAP_TOKEN_FILE"],
   [`${NETWORK}\nquorate.http.authentication.required=false`, "-s", "needs access tokens unless"],
 ])("%j with %j is refused before any change", async (lines, args, message) => {
   const { directory, format } = newController(lines);

@@ -1,9 +1,10 @@
 /** What the roles of `quorate acl` allow, and what the commands for tokens and the bridge say about permissions. */
 
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { waitForQuorum } from "../../../cli/bridge/bridge-command.ts";
 import { allowRoles, listAcls, removeRoles } from "../../../cli/command/acl.ts";
 import { createToken } from "../../../cli/command/token.ts";
+import { unreachable } from "../../../src/client/http/quorate-error.ts";
 import { liveClient } from "../client/live-client.ts";
 import { LiveGateway, WITH_AUTHORIZER } from "../gateway/live-gateway.ts";
 
@@ -76,6 +77,20 @@ test("the bridge waits for the cluster and reads its ports", async () => {
     "Waiting for the cluster: No cluster exists. Create it with: quorate cluster create",
   ]);
   expect(endpoints.map(({ port }) => port)).toEqual([9093, 9094, 9095]);
+});
+
+test("the bridge suggests http:// while it waits for an address without TLS", async () => {
+  const gateway = LiveGateway.formatted();
+  const { client } = liveClient(gateway);
+  const cause = new Error("SSL routines:wrong version number");
+  const failure = unreachable([{ url: "https://127.0.0.1:8787", cause }], false);
+  vi.spyOn(client.quorum, "get").mockRejectedValueOnce(failure);
+  const lines: string[] = [];
+  await waitForQuorum(client, (line) => lines.push(line), 0);
+  expect(lines).toEqual([
+    "Waiting for the cluster: Cannot reach https://127.0.0.1:8787: SSL routines:wrong version number",
+    "This address does not use TLS. Try http://.",
+  ]);
 });
 
 test("the bridge fails with advice if its token lacks permissions", async () => {

@@ -9,6 +9,8 @@ import { liveClient } from "./live-client.ts";
 const RACKS: Readonly<Record<number, string>> = { 11: "a", 12: "a", 13: "b" };
 
 export class RestartCluster {
+  /** What the last command has printed to standard error. */
+  readonly notes: string[] = [];
   readonly gateway: LiveGateway;
   readonly client: QuorateClient;
   /** The epochs of the brokers that send heartbeats. */
@@ -96,9 +98,10 @@ export class RestartCluster {
   /** Runs a command in this process. Returns its exit status, followed by the lines of its standard output. */
   async command(line: string): Promise<(string | number)[]> {
     const lines: string[] = [];
+    this.notes.length = 0;
     const spies = [
       vi.spyOn(console, "log").mockImplementation((text) => lines.push(text)),
-      vi.spyOn(console, "error").mockImplementation(() => undefined),
+      vi.spyOn(console, "error").mockImplementation((text) => this.notes.push(text)),
       vi
         .spyOn(globalThis, "fetch")
         .mockImplementation((url, init) => this.gateway.raw(String(url), init)),

@@ -39,6 +39,16 @@ test("an unavoidable effect ends the wait, and accepting it does not accept a wo
   expect((await cluster.command("broker maintenance enable 13 --allow-unavoidable"))[0]).toBe(0);
 });
 
+test("a command that waits for the maintenance of another holder prints the reason once", async () => {
+  const cluster = await RestartCluster.start();
+  await cluster.command("broker maintenance enable 11 --holder a");
+  const line = "broker maintenance enable 11 --holder b --force --wait --timeout 3";
+  expect((await cluster.command(line))[0]).toBe(2);
+  expect(cluster.notes).toEqual([
+    expect.stringMatching(/^Waiting\. Broker 11 is in maintenance for "a"/),
+  ]);
+});
+
 test("ok-to-stop waits for new heartbeats, and does not rely on a killed broker that is still in the ISRs", async () => {
   const cluster = await RestartCluster.start();
   const { gateway, client } = cluster;
@@ -174,7 +184,7 @@ test("broker unregister names the partitions that it takes offline, before and a
   const cluster = await RestartCluster.start();
   await cluster.createTopic("single", 1, [11], [12]);
   await expect(cluster.command("broker unregister 12")).rejects.toThrow(
-    "Partitions that go offline, because no other replica is in sync: single/1.",
+    "Replicas are not moved to other brokers: `quorate broker decommission 12` does that. A running broker registers again only after a restart. Partitions that go offline, because no other replica is in sync: single/1.",
   );
   expect(await cluster.command("broker unregister 12 --yes")).toEqual([
     0,

@@ -105,8 +105,14 @@ export function checkCreation(body: Creation): void {
   if (body.release !== undefined && body.metadata_version !== undefined) {
     throw badRequest("release and metadata_version are mutually exclusive.");
   }
-  if ((body.controllers === undefined) === (body.first_port === undefined)) {
-    throw badRequest('Exactly one of the fields "controllers" and "first_port" is required.');
+  if (body.controllers !== undefined && body.first_port !== undefined) {
+    throw badRequest("controllers and first_port are mutually exclusive.");
+  }
+  // A deployment with many clusters has a default port.
+  if (body.controllers === undefined && body.first_port === undefined) {
+    throw badRequest(
+      `This host serves only one cluster, which GET ${CLUSTERS} shows if it exists. To create it, give the field "controllers" or "first_port".`,
+    );
   }
 }
 

@@ -23,3 +23,10 @@ test.each([
   expect(voters.map(({ replica_id }) => replica_id)).toEqual([0, 2 ** 31 - 1]);
   expect((await gateway.raw("/kafka/v3/clusters/~")).status).toBe(segment === "~" ? 200 : 404);
 });
+
+test("a host for one cluster says so when a creation names no ports", async () => {
+  const { client } = liveClient(LiveGateway.formatted());
+  await expect(client.cluster.create({ cluster_id: "demo" })).rejects.toThrow(
+    'This host serves only one cluster, which GET /kafka/v3/clusters shows if it exists. To create it, give the field "controllers" or "first_port".',
+  );
+});
