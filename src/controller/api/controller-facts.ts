@@ -64,17 +64,18 @@ export interface OperationFacts {
   readonly remainingMoves: number;
 }
 
+/** A gateway also asks controllers of earlier builds, which lack the optional fields. */
 export interface MetadataFacts {
-  readonly operation: OperationFacts | null;
+  readonly operation?: OperationFacts | null;
   readonly brokers: readonly BrokerFacts[];
   /** Null while a large cluster is being counted. */
   readonly counts: ClusterCounts | null;
   /** See `FailureDetector.watchedCount`; 0 unless this controller is active. */
-  readonly watchedBrokers: number;
+  readonly watchedBrokers?: number;
   /** Null until the first count is complete. */
-  readonly minIsrCounts: MinIsrCounts | null;
+  readonly minIsrCounts?: MinIsrCounts | null;
   /** The brokers in maintenance. */
-  readonly maintenanceIds: readonly number[];
+  readonly maintenanceIds?: readonly number[];
   /** The responses that are stored under idempotency keys. */
   readonly rememberedAnswers: number;
   /** Levels above 0, by name. */
@@ -95,8 +96,8 @@ export interface RuntimeFacts {
   readonly newActiveControllers: number;
   /** Leader changes by cause. */
   readonly leaderChanges: Readonly<Record<string, number>>;
-  /** Fenced brokers by cause. */
-  readonly fencings: Readonly<Record<string, number>>;
+  /** Fenced brokers by cause. Controllers of earlier builds do not report them. */
+  readonly fencings?: Readonly<Record<string, number>>;
   readonly uncleanElections: number;
   readonly electionsFromElr: number;
   readonly appendedRecords: number;

@@ -319,7 +319,7 @@ const OURS: readonly ControllerFamily[] = [
     "1 for each registered broker that is in maintenance, else 0.",
     ({ metadata }) =>
       metadata?.brokers.map(({ brokerId }) =>
-        sample({ broker: brokerId }, metadata.maintenanceIds.includes(brokerId) ? 1 : 0),
+        sample({ broker: brokerId }, metadata.maintenanceIds?.includes(brokerId) ? 1 : 0),
       ) ?? null,
   ),
   gauge(
@@ -350,7 +350,6 @@ const OURS: readonly ControllerFamily[] = [
   counter(
     "quorate_broker_fencings_total",
     "Brokers that this controller has fenced since it started, by cause.",
-    // A controller of an earlier build does not report them.
     ({ runtime }) => byLabel("cause", runtime.fencings ?? {}),
   ),
   counter(

@@ -4,8 +4,7 @@ import type { OperationFacts } from "../../../src/controller/api/controller-fact
 import { type ControllerFamily, gauge, type Read } from "./controller-family.ts";
 
 function ofOperation(read: (operation: OperationFacts) => number | boolean): Read {
-  return ({ metadata }) =>
-    metadata && (metadata.operation === null ? 0 : Number(read(metadata.operation)));
+  return ({ metadata }) => metadata && (metadata.operation ? Number(read(metadata.operation)) : 0);
 }
 
 export const OPERATION_FAMILIES: readonly ControllerFamily[] = [
