@@ -10,7 +10,8 @@ import { toolRelease } from "../../harness/kafka/releases.ts";
 import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import { ROOT, testFolder } from "../support/command.ts";
 
-const MAX_COMPRESSED_BYTES = 130_000_000;
+/** Detects files that do not belong in the image. The base image takes 80 MB, and Quorate with workerd 57 MB. */
+const MAX_COMPRESSED_BYTES = 140_000_000;
 const PATIENT = { timeout: 300_000, interval: 2000 };
 const CONTROLLERS = ["controller-1", "controller-2", "controller-3"];
 const BROKERS = ["broker-1", "broker-2", "broker-3"];
@@ -93,7 +94,7 @@ async function replaceBrokerImage(): Promise<void> {
   });
 }
 
-test("the image has at most 130 MB compressed", async () => {
+test("the image has at most 140 MB compressed", async () => {
   const sizes = await compressedLayerSizes(testFolder());
   process.stdout.write(`Compressed layers in bytes: ${sizes.join(", ")}\n`);
   expect(sizes.reduce((sum, size) => sum + size)).toBeLessThanOrEqual(MAX_COMPRESSED_BYTES);
