@@ -22,6 +22,7 @@ export class Network {
   /** The descriptor of the file that is /etc/hosts on all hosts. */
   readonly #hostsFile: number;
   #lastNumber = 0;
+  #closed: Promise<void> | null = null;
 
   private constructor(router: Namespace, hostsFile: number) {
     this.router = router;
@@ -103,8 +104,13 @@ export class Network {
     return this.#hosts.filter((host) => !hosts.includes(host));
   }
 
-  /** Kills the programs on all hosts, and removes the network. */
-  async close(): Promise<void> {
+  /** Kills the programs on all hosts, and removes the network. Further calls only wait for that. */
+  close(): Promise<void> {
+    this.#closed ??= this.#remove();
+    return this.#closed;
+  }
+
+  async #remove(): Promise<void> {
     await Promise.all(this.#hosts.map(({ namespace }) => namespace.close()));
     await this.router.close();
     closeSync(this.#hostsFile);

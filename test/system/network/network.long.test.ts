@@ -48,6 +48,12 @@ test("packets are dropped in one direction, in both or at random, until the netw
   expect(await both()).toEqual([200, expect.toSatisfy((count) => count > 40 && count < 160)]);
 });
 
+test("a network can be closed twice", async () => {
+  const network = await Network.create();
+  await network.close();
+  await expect(network.close()).resolves.toBeUndefined();
+});
+
 test("a name follows the address of its host", async () => {
   const [network, a, b] = await twoHosts();
   await once(b.spawn([process.execPath, "-e", SERVER]).stdout!, "data");
