@@ -15,7 +15,8 @@ import { untilLevel } from "../level.ts";
 
 export const BROKERS = [101, 102, 103] as const;
 
-const GIVE_UP_MS = 120_000;
+/** Fencing 100 brokers with 100,000 topics takes several minutes on a slow machine. */
+const GIVE_UP_MS = 600_000;
 const POLL_MS = 200;
 /** Longer than the interval of the periodic tasks and of the checks of broker sessions. */
 const QUIET_MS = 1500;
@@ -116,7 +117,7 @@ export class LargeQuorum {
   }
 }
 
-/** Polls a condition. Throws if it does not hold within two minutes. */
+/** Polls a condition. Throws if it does not hold within ten minutes. */
 export async function until(what: string, holds: () => Promise<boolean>): Promise<void> {
   for (const endMs = performance.now() + GIVE_UP_MS; !(await holds()); await waitMs(POLL_MS)) {
     if (performance.now() > endMs) throw new Error(`Timed out waiting until: ${what}`);

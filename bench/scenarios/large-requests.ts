@@ -15,15 +15,10 @@ export const MOST_PRINCIPALS = 50_000;
 export const SMALL_CHANGES = 100;
 const ACLS_OF_EACH = 5000;
 
+/** Voters on a plaintext listener are anonymous, and only super users can elect a leader before the ACLs are known. */
 export const AUTHORIZER_PROPERTIES = {
   "authorizer.class.name": STANDARD_AUTHORIZER,
   "super.users": "User:ANONYMOUS",
-};
-
-/** Without a super user, ACLs decide on every request, also on each heartbeat. */
-export const ENFORCING_PROPERTIES = {
-  "authorizer.class.name": AUTHORIZER_PROPERTIES["authorizer.class.name"],
-  "allow.everyone.if.no.acl.found": "true",
 };
 
 export const ALL_ACLS: RequestInit<"describeAcls"> = {

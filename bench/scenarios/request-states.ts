@@ -14,7 +14,6 @@ import {
   clusterAclCreations,
   DELETED_TOGETHER,
   DESCRIBED_ACLS,
-  ENFORCING_PROPERTIES,
   MOST_PRINCIPALS,
   MOST_TOPICS,
   SEARCHED_ACLS,
@@ -63,14 +62,14 @@ export const REQUEST_STATES: Readonly<Record<string, QuorumState>> = {
   },
   "DeleteAcls with 1,000 filters, with up to 100,000 ACLs": {
     isEmpty: true,
-    properties: ENFORCING_PROPERTIES,
+    properties: AUTHORIZER_PROPERTIES,
     prepare: (quorum) => createAcls(quorum, aclCreations(quorum.topics, SEARCHED_ACLS)),
     happens: async (quorum) =>
       accept((await quorum.call("deleteAcls", ACL_DELETION)).filterResults),
   },
   "topics and ACLs are created while the cluster has ACLs of up to 50,000 principals": {
     isEmpty: true,
-    properties: ENFORCING_PROPERTIES,
+    properties: AUTHORIZER_PROPERTIES,
     prepare: (quorum) => createAcls(quorum, clusterAclCreations(quorum.topics)),
     async happens(quorum) {
       for (const [i, body] of topicCreations(SMALL_CHANGES, 1).entries()) {
