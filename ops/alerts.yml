@@ -198,6 +198,11 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Controller {{ $labels.controller_id }} fails again and again. See docs/operating/faults.md#restart-loop."
+      - alert: TimersStopped
+        expr: quorate_controller_fault{fault="timers-stopped"} == 1 or increase(quorate_controller_faults_total{fault="timers-stopped"}[15m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The timers of controller {{ $labels.controller_id }} have stopped, so it fences no dead broker. See docs/operating/faults.md#timers-stopped."
       # Restarts are routine, so only a lasting fault fires.
       - alert: ControllerDown
         expr: quorate_controller_fault{fault="controller-down"} == 1

@@ -1,6 +1,6 @@
 // The entry point of the Worker: the web console, the HTTP gateway, the TCP listener of local hosts, and the controllers.
 
-import { waitUntil } from "cloudflare:workers";
+import { env, waitUntil } from "cloudflare:workers";
 import consoleFiles from "#console-files";
 import type { Env } from "./bindings/env.ts";
 import { executionContext } from "./bindings/wait-until.ts";
@@ -18,6 +18,6 @@ executionContext.waitUntil = waitUntil;
 export { ControllerObject, GatewayEntrypoint, HostEntrypoint, KafkaEntrypoint, RegistryObject };
 
 export default {
-  fetch: createFetchHandler(consoleOf(consoleFiles)),
+  fetch: createFetchHandler(consoleOf(consoleFiles), (env as Env).REGISTRY !== undefined),
   scheduled: storeBackups,
 } satisfies ExportedHandler<Env>;

@@ -16,7 +16,6 @@ import { realTimers as timers } from "./gateway/http/timers.ts";
 import { DEFAULT_CALL_LIMITS, LeaderClient } from "./gateway/quorum/leader-client.ts";
 import { QuorumClient } from "./gateway/quorum/quorum-client.ts";
 import { RequestState } from "./gateway/quorum/request-state.ts";
-import { hasRegistry } from "./registry/published-records.ts";
 
 const DEFAULT_COUNT = "168";
 const PAGE_SIZE = 1000;
@@ -38,7 +37,6 @@ export async function storeBackups(
 }
 
 async function clustersOf(env: Env): Promise<Env[]> {
-  if (!(await hasRegistry(env))) return [];
   const clusters: Env[] = [];
   for (let after: string | undefined = ""; after !== undefined; ) {
     const page = await registryOf(env).list(after, PAGE_SIZE);

@@ -18,7 +18,7 @@ import type { Middleware } from "./gateway/routing/gateway-context.ts";
 import type { PublicFile } from "./gateway/routing/public-file.ts";
 import { addKafkaWebSocket } from "./kafka-websocket.ts";
 import { resolverOf } from "./registry/cluster-resolver.ts";
-import { DEPLOYMENT_ROUTES } from "./registry/deployment-routes.ts";
+import { DEPLOYMENT_DOCUMENT, DEPLOYMENT_ROUTES } from "./registry/deployment-routes.ts";
 
 /** The paths that need no cluster. */
 const OF_DEPLOYMENT = /^\/(?:registry\/|livez$|openapi\.json$)/;
@@ -35,14 +35,14 @@ const writeLine = (line: string): void => {
 type FileOf = (request: Request, env: Env) => PublicFile | null;
 type Serve = (request: Request, env: Env, ctx: ExecutionContext) => Response | Promise<Response>;
 
-/** Returns the `fetch` handler of the Worker. */
-export function createFetchHandler(fileOf: FileOf): Serve {
-  // The routes depend on the bindings, which only a request has.
-  let app: Gateway | undefined;
+/** Returns the `fetch` handler of the Worker. `hasRegistry` is true on Cloudflare and under Miniflare. */
+export function createFetchHandler(fileOf: FileOf, hasRegistry: boolean): Serve {
+  // Cloudflare's Free plan allows 10 ms of CPU time for a request, and 1 s for loading the module. Some local processes get no request.
+  let app = hasRegistry ? createGateway(hasRegistry, fileOf) : undefined;
+  if (hasRegistry) DEPLOYMENT_DOCUMENT.encode();
   return (request, env, ctx) => {
     isLogBuffered = env.LOG_LINES_TOGETHER === "true";
-    app ??= createGateway(env, fileOf);
-    const hasRegistry = env.REGISTRY !== undefined;
+    app ??= createGateway(hasRegistry, fileOf);
     // The console loads even while the controllers or the registry are down.
     if (fileOf(request, env) !== null)
       return app.fetch(request, hasRegistry ? resolverOf(env).vacant : env, ctx);
@@ -52,10 +52,10 @@ export function createFetchHandler(fileOf: FileOf): Serve {
   };
 }
 
-function createGateway({ REGISTRY: registry }: Env, fileOf: FileOf): Gateway {
+function createGateway(hasRegistry: boolean, fileOf: FileOf): Gateway {
   const loginLimit = limitFailedLogins();
   const clusterOf = ({ CLUSTER }: Env) => CLUSTER?.record?.name;
-  const ofDeployment = registry && { routes: DEPLOYMENT_ROUTES, clusterOf };
+  const ofDeployment = hasRegistry && { routes: DEPLOYMENT_ROUTES, clusterOf };
   const app = createApp(directoryOf, { accessOf, loginLimit, writeLine, ...ofDeployment });
   addKafkaWebSocket(app, loginLimit);
   app.use(serveFiles(fileOf));

@@ -22,7 +22,7 @@ export function unlessUnavailable<T>(call: Promise<T>): Promise<T | null> {
   });
 }
 
-/** Why changes cannot be committed; null if they can. */
+/** Why `/readyz` fails; null if it succeeds. */
 export async function commitProblem(client: QuorateClient): Promise<string | null> {
   try {
     await client.gateway.isReady();

@@ -20,6 +20,8 @@ export interface WorkerConfig {
 const FOLDER = ".wrangler/workers";
 const CLASS_NAME = "ControllerObject";
 const REGISTRY = { name: "REGISTRY", class_name: "RegistryObject" };
+/** By default new code waits up to five minutes for an object to hibernate, which a busy one never does. */
+const IMMEDIATE_UPDATE = { code_update_strategy: { mode: "immediate" } };
 /** Controllers get no other setting, so that no route leads to them. */
 const SHARED_SETTINGS = [
   "account_id",
@@ -50,7 +52,7 @@ export function gatewayConfig(base: WorkerConfig): WorkerConfig {
     ...base,
     name: `${base.name}-gateway`,
     migrations: migrationsOf(base, REGISTRY.class_name),
-    durable_objects: { bindings: [...bindings, REGISTRY] },
+    durable_objects: { bindings: [...bindings, REGISTRY], ...IMMEDIATE_UPDATE },
   };
 }
 
@@ -70,8 +72,7 @@ export function controllerWorkerConfig(
     vars: base.vars,
     workers_dev: false,
     preview_urls: false,
-    // By default new code waits for the object to hibernate, which a controller does only when it parks.
-    durable_objects: { bindings: [own, ...peers], code_update_strategy: { mode: "immediate" } },
+    durable_objects: { bindings: [own, ...peers], ...IMMEDIATE_UPDATE },
   };
 }
 

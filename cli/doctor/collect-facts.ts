@@ -9,15 +9,14 @@ import { explain } from "../../host/output/explain.ts";
 import { readBackupHeader } from "../../host/transfer/sources/backup-file.ts";
 import { QuorateError } from "../../src/client/http/quorate-error.ts";
 import type { QuorateClient } from "../../src/client/quorate-client.ts";
-import { faultSentence, faultsOfMetrics } from "../../src/client/sentences/faults.ts";
+import {
+  faultSentence,
+  faultsOfMembers,
+  faultsOfMetrics,
+} from "../../src/client/sentences/faults.ts";
 import { withholdSentences } from "../../src/client/sentences/withheld-votes.ts";
 import { metricByController } from "../command/controllers.ts";
-import {
-  commitProblem,
-  lagProblems,
-  memberProblems,
-  unlessUnavailable,
-} from "../command/quorum-health.ts";
+import { commitProblem, lagProblems, unlessUnavailable } from "../command/quorum-health.ts";
 import {
   type BackupFiles,
   type Certificate,
@@ -99,18 +98,18 @@ async function readQuorum(client: QuorateClient, metrics: string): Promise<Quoru
   const described = stall === null ? await unlessUnavailable(client.quorum.get()) : null;
   const quorum = described?.value;
   const uptimes = metricByController(metrics, "quorate_controller_uptime_seconds");
+  const faults = members === undefined ? faultsOfMetrics(metrics) : faultsOfMembers(members);
   return {
     leaderId: quorum?.leader_id ?? null,
+    stoppedIds: faults.flatMap((one) => (one.name === "timers-stopped" ? one.controllerId : [])),
     hosts: new Map(quorum?.endpoints.map(({ controller_id: id, host }) => [id, host])),
     uptimesMs: new Map([...uptimes].map(([id, seconds]) => [id, Math.round(seconds * 1000)])),
     stall: stall ?? (quorum === undefined ? "The active controller has stopped responding." : null),
-    problems:
-      members === undefined
-        ? faultsOfMetrics(metrics).map(faultSentence)
-        : [
-            ...memberProblems(members),
-            ...(quorum ? lagProblems(quorum, members) : withholdSentences(members)),
-          ],
+    problems: [
+      ...faults.map(faultSentence),
+      ...(members && quorum ? lagProblems(quorum, members) : []),
+      ...(members && !quorum ? withholdSentences(members) : []),
+    ],
   };
 }
 

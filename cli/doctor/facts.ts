@@ -25,10 +25,12 @@ export interface QuorumFacts {
   /** The advertised host of each voter; none without an active controller. */
   readonly hosts: ReadonlyMap<number, string>;
   readonly uptimesMs: ReadonlyMap<number, number>;
-  /** Why changes cannot be committed; null if they can. */
+  /** Why the cluster is not ready; null if it is. */
   readonly stall: string | null;
   /** The lines with which `quorate status` ends. */
   readonly problems: readonly string[];
+  /** The controllers with the fault `timers-stopped`. */
+  readonly stoppedIds: readonly number[];
 }
 
 export interface Certificate {

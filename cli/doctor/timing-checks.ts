@@ -8,6 +8,7 @@ import {
   controllersText,
   type Finding,
   notApplicable,
+  notChecked,
   type Outcome,
   probesOf,
   unknown,
@@ -85,8 +86,11 @@ export function checkFlush({ diagnostics }: MeasuredFacts): Outcome {
 }
 
 /** Includes the clock of this machine, because voters with the same wrong time cannot notice it. */
-export function checkClocks({ diagnostics, sentMs, receivedMs }: MeasuredFacts): Outcome {
+export function checkClocks({ diagnostics, quorum, sentMs, receivedMs }: MeasuredFacts): Outcome {
   const { probes, unmeasured } = probesOf(diagnostics);
+  // NTP would not help a clock that stands still.
+  if (quorum.stoppedIds.length > 0)
+    return notChecked(`The timers of ${controllersText(quorum.stoppedIds)} have stopped.`);
   if (probes.length === 0) return { observed: "", findings: unmeasured };
   const own: Offset = {
     min_ms: sentMs - diagnostics.received_timestamp_ms,

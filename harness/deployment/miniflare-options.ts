@@ -10,7 +10,6 @@ export const WORKER_OPTIONS = {
     CONTROLLER: { className: "ControllerObject", useSQLite: true },
     REGISTRY: { className: "RegistryObject", useSQLite: true },
   },
-  kvNamespaces: ["DEPLOYMENT"],
   r2Buckets: ["BACKUPS"],
   unsafeTriggerHandlers: true,
 };

@@ -40,6 +40,7 @@ const ADVICE: Readonly<Record<number, string>> = {
   426: "A proxy in between must forward the headers Upgrade and Connection.",
 };
 
+const USER_AGENT = "quorate-bridge";
 const MAX_MESSAGE_BYTES = 33_554_432;
 const CONNECT_TIMEOUT_MS = 10_000;
 /** How long an unused WebSocket stays open. Longer than the pauses between the attempts of a broker. */
@@ -103,6 +104,8 @@ export class Link {
       handshakeTimeout: CONNECT_TIMEOUT_MS,
       headers: {
         ...(token && { authorization: `Bearer ${token}` }),
+        // Cloudflare's rules against bots can refuse a request without one.
+        "User-Agent": USER_AGENT,
         [ECHO_HEADER]: "true",
         [VOTERS_HEADER]: "true",
       },

@@ -78,7 +78,7 @@ export class NodeCalls {
   }
 
   #status(nowMs: number): ControllerStatus {
-    const { controllerId, faults, storage } = this.#node;
+    const { controllerId, config, faults, storage } = this.#node;
     const parts = this.#node.parts();
     // Gateways ask for the status when the active controller does not respond.
     parts?.replica.checkLeader();
@@ -95,6 +95,10 @@ export class NodeCalls {
       voters: quorum === null ? [] : voterEndpoints(quorum),
       isVoter: parts?.replica.isVoter ?? false,
       isCaughtUp: parts !== null && isCaughtUp(parts, nowMs),
+      protection: {
+        hasAuthorizer: config.authorizerEnabled,
+        requiresToken: config.httpAuthenticationRequired,
+      },
       ...(parts?.ownMembership.isRemoved(nowMs) && { isRemoved: true }),
       ...(parts?.apacheLeader.isFollowed && { followsApache: true }),
     };

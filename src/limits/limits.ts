@@ -109,8 +109,8 @@ export const RATE = {
   changeDelayMs: 3000,
   /** The large requests and replies of one token between the gateway of `quorate controller` and a controller. Further calls wait. */
   gatewayBytesPerSecond: 8 * 1024 * 1024,
-  /** Lookups of cluster names that are not in the gateway's cache (Workers KV), such as names that do not exist. Further requests get 503. */
-  registryLookupsPerSecond: 20,
+  /** Lookups in the registry by one isolate of the gateway: for each cluster, and for all unknown names together. Further requests wait for the next lookup, and share its result. */
+  registryLookupsPerSecond: 5,
 
   /**
    * Failed logins of one address for one account, after a burst of 10 s. Further failures are reported with a growing delay. If the

@@ -1,6 +1,6 @@
 /** The changes of docs/operating/voters.md on a deployment under Miniflare, with a bridge and a stock broker. */
 
-import { globSync, statSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
@@ -101,7 +101,7 @@ test(
 );
 
 test(
-  "separate Workers hold added voters, which a new gateway finds without the copy of the record in KV",
+  "separate Workers hold added voters, which a new gateway finds",
   async () => {
     const cwd = project(3);
     quorate(["deploy", "init", "--dry-run"], { cwd, env: OFFLINE });
@@ -130,12 +130,6 @@ test(
 
     await deployment.restart();
     expect(await voters()).toBe("4:3 5:0 6:1");
-    await deployment.restart(() => {
-      for (const path of globSync("state/v3/kv/*/blobs/*", { cwd })) {
-        const file = join(cwd, path);
-        writeFileSync(file, "?".padEnd(statSync(file).size));
-      }
-    });
     const { value: metrics } = await client.gateway.metrics();
     expect([...metricByController(metrics, "quorate_controller_up")]).toEqual([
       [4, 1],

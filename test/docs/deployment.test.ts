@@ -18,7 +18,7 @@ async function scan(url: string): Promise<string[]> {
     { method: "GET", path: "/controllers/1/kafka" },
   ];
   const served = new Set<string>();
-  for (const [index, { method, path }] of routes.entries()) {
+  const scanRoute = async ({ method, path }: (typeof routes)[number], index: number) => {
     for (const token of [{}, { Authorization: `Bearer kr_${"a".repeat(12)}_${"a".repeat(43)}` }]) {
       // From many addresses, so that the limit on failed authentications does not end the scan.
       const headers = {
@@ -35,7 +35,8 @@ async function scan(url: string): Promise<string[]> {
       await response.arrayBuffer();
       if (response.ok) served.add(path);
     }
-  }
+  };
+  await Promise.all(routes.map(scanRoute));
   return [...served].sort();
 }
 
@@ -77,7 +78,7 @@ async function joinStockBroker(url: string, tokenFile: string): Promise<void> {
   });
 }
 
-test("anonymous requests create no Durable Object; then the documented requests get their responses, and one controller serves a stock broker through the bridge as one file", async () => {
+test("anonymous requests create no controller; then the documented requests get their responses, and one controller serves a stock broker through the bridge as one file", async () => {
   const cwd = project(3);
   const deployment = await serve(cwd, ["wrangler.toml"]);
   expect(await scan(deployment.url)).toEqual([

@@ -1,7 +1,12 @@
 // The bindings as one cluster sees them. Code that gets them can address only the objects of that cluster.
 
 import { realTimers, withDeadline } from "../gateway/http/timers.ts";
-import { type ClusterRecord, DEFAULT_CLUSTER, type RegistryRpc } from "./cluster-record.ts";
+import {
+  type ClusterRecord,
+  DEFAULT_CLUSTER,
+  type RegistryCopyRpc,
+  type RegistryRpc,
+} from "./cluster-record.ts";
 import type { Env } from "./env.ts";
 import { controllerIds, placementOf } from "./placement.ts";
 import { learnVoters } from "./voter-view.ts";
@@ -34,14 +39,25 @@ export function clusterEnv(deployment: Env, record: ClusterRecord | null): Env {
 
 /** A new stub of the registry. The first call creates its object, in the region of the first controller. Calls reject after a timeout. */
 export function registryOf(env: Env): RegistryRpc {
-  const deployment = env.CLUSTER?.deployment ?? env;
-  if (deployment.REGISTRY === undefined) throw new Error("Cannot call the registry: no binding");
-  const placement = placementOf(deployment, controllerIds(deployment)[0] ?? 0);
-  const stub = deployment.REGISTRY.getByName("registry", placement) as unknown as RegistryRpc;
+  const stub = registryObject<RegistryRpc>(env, "registry", 0);
   const timed = <T>(call: Promise<T>) => withDeadline(realTimers, REGISTRY_TIMEOUT_MS, call);
   return {
     find: (name) => timed(stub.find(name)),
+    lookUp: (name, knownVersion) => timed(stub.lookUp(name, knownVersion)),
     list: (after, limit) => timed(stub.list(after, limit)),
     change: (name, change) => timed(stub.change(name, change)),
   };
+}
+
+/** The copy is in the region of the second controller, so that clusters stay reachable while any one region is down. */
+export function registryCopyOf(env: Env): RegistryCopyRpc {
+  return registryObject(env, "registry-copy", 1);
+}
+
+function registryObject<T>(env: Env, name: string, controllerIndex: number): T {
+  const deployment = env.CLUSTER?.deployment ?? env;
+  if (deployment.REGISTRY === undefined) throw new Error("Cannot call the registry: no binding");
+  const ids = controllerIds(deployment);
+  const placement = placementOf(deployment, ids[controllerIndex] ?? ids[0] ?? 0);
+  return deployment.REGISTRY.getByName(name, placement) as T;
 }

@@ -66,12 +66,28 @@ export interface RegistryRefusal {
   readonly message: string;
 }
 
+/** The record of one cluster, and the names of all active ones. */
+export interface Lookup {
+  readonly record: ClusterRecord | null;
+  /** That of the last change of any cluster. */
+  readonly version: number;
+  /** Null if the caller has those of this version. */
+  readonly names: readonly string[] | null;
+}
+
 /** The RPC methods of the registry. */
 export interface RegistryRpc {
   find(name: string): Promise<ClusterRecord | null>;
+  lookUp(name: string, knownVersion: number): Promise<Lookup>;
   /** Up to `limit` clusters whose names follow `after`, in order. */
   list(after: string, limit: number): Promise<readonly ClusterRecord[]>;
   change(name: string, change: RegistryChange): Promise<ClusterRecord | RegistryRefusal>;
+}
+
+/** The RPC methods of the object with a copy of the active records, which gateways read while the registry is down. */
+export interface RegistryCopyRpc extends Pick<RegistryRpc, "find"> {
+  /** Stores an active record, and removes any other. */
+  copy(record: ClusterRecord): Promise<void>;
 }
 
 /** The RPC method by which a Durable Object of a cluster gets its record. */

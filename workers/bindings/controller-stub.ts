@@ -41,7 +41,9 @@ export function localController(
   region?: string,
 ): DurableObjectStub {
   const name = objectName(env, controllerName(controllerId));
-  return namespaceOf(env, controllerId).getByName(name, placementOf(env, controllerId, region));
+  // Every caller retries itself, or turns to another controller. The platform's five attempts would multiply the calls and hide a failure.
+  const options = { ...placementOf(env, controllerId, region), retry: { maxRetries: 0 } };
+  return namespaceOf(env, controllerId).getByName(name, options);
 }
 
 /** The Durable Objects of the Worker that runs a controller. */

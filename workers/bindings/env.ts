@@ -70,8 +70,6 @@ export interface Env {
   [controller: `CONTROLLER_${number}`]: DurableObjectNamespace;
   /** Cloudflare's location hints in the order of the controller ids, separated by commas. */
   CONTROLLER_LOCATIONS?: string;
-  /** Copies of the records in the registry. Local hosts do not need it. */
-  DEPLOYMENT?: KVNamespace;
   /** Receives the scheduled backups. */
   BACKUPS?: R2Bucket;
   /** The number of scheduled backups to keep. Default: 168. */

@@ -1,5 +1,5 @@
 // The ids of all controllers that were ever added to the cluster. A sole voter cannot tell from its own storage whether that is
-// an older copy from before others were added, so the list is in an object of its own. KV would not do: its reads can be stale.
+// an older copy from before others were added, so the list is in an object of its own.
 
 import type { ApiReply } from "../../src/controller/api/api.ts";
 import { UNFORMATTED_MEMBER } from "../../src/controller/api/controller-facts.ts";

@@ -1,6 +1,9 @@
-// The timer of a controller. A setTimeout fires at the deadline. The object's alarm only restarts the object after its
-// process died; it is renewed while there is a deadline. Without a deadline there is no alarm, so that the platform can
-// evict an idle controller.
+// The timer of a controller. On Cloudflare the time of an object never passes its earliest pending timer, and a timer counts as
+// pending until its callback returns. Timers that set each other from their callbacks therefore stop the clock. So a controller
+// repeats work only through this class, which reads the clock when its timer is gone (docs/internals/clocks.md).
+//
+// The object's alarm restarts the object after its process died; it is renewed while there is a deadline. Without a deadline
+// there is no alarm, so that the platform can evict an idle controller.
 
 const ALARM_INTERVAL_MS = 10_000;
 /** Cloudflare bills each alarm as a request and a written row. There, peers and brokers start an object sooner anyway. */
@@ -10,7 +13,7 @@ const DUE_ALARM_WAIT_MS = 1000;
 // A setTimeout beyond 2^31 ms fires at once.
 const MAX_TIMER_MS = 3_600_000;
 
-/** Calls back at the node's next deadline. */
+/** Calls back at the controller's next deadline. */
 export class Deadline {
   readonly #storage: DurableObjectStorage;
   readonly #now: () => number;
@@ -19,8 +22,10 @@ export class Deadline {
   #deadlineMs = Number.POSITIVE_INFINITY;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #timerMs = Number.POSITIVE_INFINITY;
-  // True until #restoreAlarm has looked: replacing an alarm that is about to fire would cancel it.
-  #hasAlarm = true;
+  /** `scheduler.wait` cannot be cancelled, so it compares this number when it ends. */
+  #stoppedTimers = 0;
+  /** Infinity without an alarm. 0 until `#restoreAlarm` has looked: replacing an alarm that is about to fire would cancel it. */
+  #alarmMs = 0;
 
   /** `now` is the clock to which deadlines refer. */
   constructor(
@@ -36,14 +41,19 @@ export class Deadline {
     void this.#restoreAlarm();
   }
 
+  /** The time up to which the timer has done its work. It stands still when the clock stops, and when the timer does not fire. */
+  get reachedMs(): number {
+    return Math.min(this.#now(), this.#timerMs);
+  }
+
   /** Sets the deadline; Infinity clears it. */
   set(deadlineMs: number, nowMs: number): void {
     this.#deadlineMs = deadlineMs;
     if (deadlineMs === Number.POSITIVE_INFINITY) this.#stopTimer();
     // A timer is not moved to a later deadline: firing early and checking is cheaper. One that is due is not restarted either,
     // or a stream of events would keep it from firing.
-    else if (Math.max(deadlineMs, nowMs) < this.#timerMs) this.#startTimer(nowMs);
-    if (!this.#hasAlarm) this.#setAlarm();
+    else if (Math.ceil(Math.max(deadlineMs, nowMs)) < this.#timerMs) this.#startTimer(nowMs);
+    this.#keepAlarm();
   }
 
   /** Ends the timer and deletes the alarm. */
@@ -52,45 +62,64 @@ export class Deadline {
     void this.#storage.deleteAlarm();
   }
 
-  /** Sets the next alarm if there is a deadline, and calls back if the timer was lost. */
+  /** Calls back if the timer was lost, and sets the next alarm if there is a deadline. */
   onAlarm(): void {
-    this.#setAlarm();
+    this.#alarmMs = Number.POSITIVE_INFINITY;
     if (this.#now() >= this.#deadlineMs) this.#onDue();
+    this.#keepAlarm();
+  }
+
+  /** Makes the alarm fire at once. */
+  ringAlarm(): void {
+    this.#setAlarmWithin(1);
   }
 
   #startTimer(nowMs: number): void {
     this.#stopTimer();
-    const waitMs = Math.min(Math.max(this.#deadlineMs - nowMs, 0), MAX_TIMER_MS);
+    // The platform truncates a delay, and a timer that fires before the deadline would be set again for the same time.
+    const waitMs = Math.ceil(Math.min(Math.max(this.#deadlineMs - nowMs, 0), MAX_TIMER_MS));
     this.#timerMs = nowMs + waitMs;
-    this.#timer = setTimeout(() => this.#onTimer(this.#now()), waitMs);
+    if (waitMs === 0) void this.#fire();
+    else this.#timer = setTimeout(() => void this.#fire(), waitMs);
   }
 
   #stopTimer(): void {
     if (this.#timer !== undefined) clearTimeout(this.#timer);
     this.#timer = undefined;
     this.#timerMs = Number.POSITIVE_INFINITY;
+    this.#stoppedTimers += 1;
   }
 
-  #onTimer(nowMs: number): void {
+  async #fire(): Promise<void> {
     this.#timer = undefined;
+    const stoppedTimers = this.#stoppedTimers;
+    // Unlike a callback, this continues after its timer is gone, so the clock catches up with the time that work has taken.
+    await scheduler.wait(0);
+    if (stoppedTimers !== this.#stoppedTimers) return;
     this.#stopTimer();
+    const nowMs = this.#now();
     if (nowMs >= this.#deadlineMs) this.#onDue();
-    else if (this.#deadlineMs !== Number.POSITIVE_INFINITY) this.#startTimer(nowMs);
+    else this.#startTimer(nowMs);
   }
 
   async #restoreAlarm(): Promise<void> {
     const alarmMs = await this.#storage.getAlarm();
     if (alarmMs !== null && alarmMs <= Date.now()) await scheduler.wait(DUE_ALARM_WAIT_MS);
     // A stored alarm is no promise: a clock that was ahead may have set it, and a local host discards the list of alarms.
-    this.#setAlarm();
+    this.#alarmMs = Number.POSITIVE_INFINITY;
+    this.#keepAlarm();
   }
 
-  /** Sets the alarm if there is a deadline. */
-  #setAlarm(): void {
-    this.#hasAlarm = this.#deadlineMs !== Number.POSITIVE_INFINITY;
-    if (!this.#hasAlarm) return;
-    // Far enough ahead: the platform drops an alarm that is set for the time of the running one. The output gate waits for
-    // this write as for any other, and a failed write resets the object.
-    void this.#storage.setAlarm(Date.now() + this.#alarmIntervalMs);
+  #keepAlarm(): void {
+    if (this.#deadlineMs !== Number.POSITIVE_INFINITY) this.#setAlarmWithin(this.#alarmIntervalMs);
+  }
+
+  /** `delayMs` is at least 1: the platform drops an alarm that is set for the time of the running one. */
+  #setAlarmWithin(delayMs: number): void {
+    const alarmMs = Date.now() + delayMs;
+    if (alarmMs >= this.#alarmMs) return;
+    this.#alarmMs = alarmMs;
+    // The output gate waits for this write as for any other, and a failed write resets the object.
+    void this.#storage.setAlarm(alarmMs);
   }
 }

@@ -15,9 +15,11 @@ const MAX_WAIT_DURING_COMMIT_MS = 10;
 const MAX_WAIT_MS = 2;
 /** The estimate of concurrent requests shrinks by this factor per batch, so that it follows clients that have left. */
 const DECAY = 7 / 8;
+/** The gateway has batched its reads already. The others report faults, which must not depend on a timer. */
+const URGENT_CALLS: ReadonlySet<unknown> = new Set(["read", "member", "metrics"]);
 
 /** The requests that are queued, and those that are handled and wait for a commit. */
-interface Load {
+export interface Load {
   readonly queued: number;
   readonly pending: number;
 }
@@ -32,11 +34,10 @@ export class EventBatching {
     this.#sinceMs = nowMs;
   }
 
-  /** Whether the queued requests are to be handled now. */
-  isDue(load: Load, nowMs: number): boolean {
-    if (load.queued >= this.#targetSize()) return true;
-    const maxWaitMs = load.pending > 0 ? MAX_WAIT_DURING_COMMIT_MS : MAX_WAIT_MS;
-    return nowMs - this.#sinceMs >= maxWaitMs;
+  /** When the queued requests are to be handled; 0 for now. */
+  dueMs(load: Load): number {
+    if (load.queued >= this.#targetSize()) return 0;
+    return this.#sinceMs + (load.pending > 0 ? MAX_WAIT_DURING_COMMIT_MS : MAX_WAIT_MS);
   }
 
   /** To be called when a batch was handled. `load` is the load before it. */
@@ -66,7 +67,7 @@ export function isUrgent(event: NodeEvent): boolean {
     case "resign":
       return true;
     case "api":
-      return (event.request as { kind?: unknown } | null)?.kind === "read";
+      return URGENT_CALLS.has((event.request as { kind?: unknown } | null)?.kind);
     default:
       return false;
   }

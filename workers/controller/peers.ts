@@ -74,7 +74,8 @@ export class Peers {
   #startTimer(atMs: number): void {
     clearTimeout(this.#timer);
     this.#timerMs = atMs;
-    this.#timer = setTimeout(() => this.#onTimer(), Math.max(atMs - this.#nowMs(), 0));
+    // Rounded up: on Cloudflare a timer that fires early is set again for the same time, for ever (`deadline.ts`).
+    this.#timer = setTimeout(() => this.#onTimer(), Math.ceil(Math.max(atMs - this.#nowMs(), 0)));
   }
 
   #onTimer(): void {

@@ -3,8 +3,8 @@
 // disk. An exception aborts the object, which discards the writes of the turn; the object restarts from its storage.
 
 import { DamageError } from "../../src/base/damage-error.ts";
-import type { ApiReply } from "../../src/controller/api/api.ts";
-import type { FaultReport } from "../../src/controller/api/faults.ts";
+import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";
+import type { FaultReport, TimerReport } from "../../src/controller/api/faults.ts";
 import type { ParkedState } from "../../src/controller/api/parked.ts";
 import {
   type ConnectionSource,
@@ -45,7 +45,7 @@ import { RelayedCalls } from "../transport/relayed-calls.ts";
 import { type Connection, Connections } from "./connections.ts";
 import { Deadline } from "./deadline.ts";
 import { durableSql } from "./durable-sql.ts";
-import { EventBatching, isUrgent, MAX_BATCH_SIZE } from "./event-batching.ts";
+import { EventBatching, isUrgent, type Load, MAX_BATCH_SIZE } from "./event-batching.ts";
 import { ISOLATE_SHARES } from "./isolate-memory.ts";
 import type { ConnectionHandler } from "./kafka-socket.ts";
 import { errorText, logLine } from "./log.ts";
@@ -60,6 +60,8 @@ const MAX_PENDING_CALLS = 4096;
 const MAX_PENDING_API_CALLS = 2048;
 // Higher, so that changes that wait for a long one cannot keep out the heartbeats of brokers.
 const MAX_PENDING_WITH_HEARTBEATS = 3072;
+/** Cloudflare's error for a chain of too many calls. It has no code. */
+const CALL_DEPTH_ERROR = /depth limit exceeded/i;
 
 export interface RuntimeOptions {
   readonly createNode: NodeFactory;
@@ -91,7 +93,8 @@ export class Runtime implements ConnectionHandler {
   readonly #queue: NodeEvent[] = [];
   readonly #batching = new EventBatching();
   #isHandling = false;
-  #isTimerRunning = false;
+  /** `nextDeadlineMs` of the node after its last event. */
+  #tickMs = 0;
   /** Resolves when the queued bytes are handled; null while no connection waits for this. */
   #whenHandled: PromiseWithResolvers<void> | null = null;
   #isParked = false;
@@ -123,8 +126,9 @@ export class Runtime implements ConnectionHandler {
       this.#connections.write(id, frame, this.#nowMs());
     this.#relayedCalls = this.#kafkaTransport && new RelayedCalls({ controller: this, write });
     const transport = this.#kafkaTransport ?? new LinkTransport(env);
-    this.#peers = new Peers({ transport, onEvent, nowMs: () => this.#nowMs() });
-    const onDue = (): void => this.#enqueue({ kind: "tick" });
+    const onPeerEvent = (event: NodeEvent): void => this.#onPeerEvent(event);
+    this.#peers = new Peers({ transport, onEvent: onPeerEvent, nowMs: () => this.#nowMs() });
+    const onDue = (): void => this.#onDue();
     this.#deadline = new Deadline(ctx.storage, () => this.#nowMs(), onDue, canPark(env));
     const nowMs = this.#nowMs();
     const seed = crypto.getRandomValues(new Uint8Array(16));
@@ -152,7 +156,6 @@ export class Runtime implements ConnectionHandler {
     };
     const sql = durableSql(ctx.storage.sql, this.#controllerId);
     this.#node = ctx.storage.transactionSync(() => runtimeOptions.createNode(sql, options));
-    this.#deadline.set(this.#node.nextDeadlineMs(), nowMs);
     this.#kafkaTransport?.start();
     this.#updateView();
     // Sends the node's first effects, such as a fetch to the last known leader.
@@ -167,7 +170,7 @@ export class Runtime implements ConnectionHandler {
     const maxPending = isHeartbeat ? MAX_PENDING_WITH_HEARTBEATS : MAX_PENDING_API_CALLS;
     this.#call(event, maxPending, { resolve, reject });
     const reply = (await promise) as FaultReport;
-    return this.#faults.addTo(reply, Date.now());
+    return this.#withTimers(this.#faults.addTo(reply, Date.now()), request);
   }
 
   /** Handles a batch of reads of the gateway. */
@@ -181,7 +184,8 @@ export class Runtime implements ConnectionHandler {
       return promise;
     });
     this.#turn(nowMs);
-    return repliesOfCall((await Promise.all(replies)) as ApiReply[]);
+    const returned = repliesOfCall((await Promise.all(replies)) as ApiReply[]);
+    return returned.map((reply, index) => this.#withTimers(reply, requests[index]));
   }
 
   /** Sends a call of the gateway to a controller in another process. */
@@ -245,6 +249,26 @@ export class Runtime implements ConnectionHandler {
     return this.#lastNowMs;
   }
 
+  #withTimers(reply: object, call: GatewayCall): TimerReport {
+    const request = call as ApiRequest | null;
+    const isProbe = request?.kind === "read" && request.requiresProgress === true;
+    return isProbe || "faults" in reply ? { ...reply, timersMs: this.#deadline.reachedMs } : reply;
+  }
+
+  #onPeerEvent(event: NodeEvent): void {
+    // A call inherits the depth of the object's newest request, so peers that reopen their links in turn count upwards. An alarm
+    // is a request without a caller.
+    if (event.kind === "peer-failure" && CALL_DEPTH_ERROR.test(event.reason))
+      this.#deadline.ringAlarm();
+    this.#enqueue(event);
+  }
+
+  #onDue(): void {
+    const nowMs = this.#nowMs();
+    if (nowMs >= this.#tickMs) this.#enqueue({ kind: "tick" }, nowMs);
+    else this.#turn(nowMs);
+  }
+
   #call(
     event: (callId: number) => NodeEvent,
     maxPending: number,
@@ -271,7 +295,17 @@ export class Runtime implements ConnectionHandler {
     if (this.#isHandling || this.#isParked) return;
     if (this.#urgent.length > 0) this.#handleUrgent(nowMs);
     this.#handleQueued(nowMs);
-    if (this.#queue.length > 0 && !this.#isTimerRunning) void this.#runTimer();
+    if (!this.#isParked) this.#setDeadline(nowMs);
+  }
+
+  /** The queue is handled after its maximum wait, even if no further event arrives. */
+  #setDeadline(nowMs: number): void {
+    const batchMs = this.#queue.length === 0 ? this.#tickMs : this.#batching.dueMs(this.#load());
+    this.#deadline.set(Math.min(this.#tickMs, batchMs), nowMs);
+  }
+
+  #load(): Load {
+    return { queued: this.#queue.length, pending: this.#node.pendingCount() };
   }
 
   #handleUrgent(nowMs: number): void {
@@ -281,20 +315,9 @@ export class Runtime implements ConnectionHandler {
     if (this.#node.pendingCount() < pending) this.#batching.restartTimer(nowMs);
   }
 
-  /** Handles the queue after its maximum wait, even if no further event arrives. */
-  async #runTimer(): Promise<void> {
-    this.#isTimerRunning = true;
-    while (this.#queue.length > 0) {
-      // Waits 1 ms, or less if another event arrives.
-      await scheduler.wait(0);
-      this.#handleQueued(this.#nowMs());
-    }
-    this.#isTimerRunning = false;
-  }
-
   #handleQueued(nowMs: number): void {
-    const load = { queued: this.#queue.length, pending: this.#node.pendingCount() };
-    if (load.queued === 0 || !this.#batching.isDue(load, nowMs)) return;
+    const load = this.#load();
+    if (load.queued === 0 || nowMs < this.#batching.dueMs(load)) return;
     const whenHandled = this.#whenHandled;
     this.#whenHandled = null;
     this.#handleBatch(this.#queue.splice(0, MAX_BATCH_SIZE), nowMs);
@@ -312,7 +335,7 @@ export class Runtime implements ConnectionHandler {
       for (const effect of effects) if (effect.kind === "log") this.#perform(effect, nowMs);
       for (const effect of effects) if (effect.kind !== "log") this.#perform(effect, nowMs);
       this.#connections.settle();
-      this.#deadline.set(this.#node.nextDeadlineMs(), nowMs);
+      this.#tickMs = this.#node.nextDeadlineMs();
     } catch (error) {
       this.#abort(error);
     }

@@ -11,7 +11,7 @@ import { clusterRoutes } from "./routes/clusters.ts";
 import { dataPlaneRoutes } from "./routes/data-plane.ts";
 import { delegationTokenRoutes } from "./routes/delegation-tokens.ts";
 import { diagnosticsRoutes } from "./routes/diagnostics.ts";
-import { documentRoutes } from "./routes/documents.ts";
+import { documentOf } from "./routes/documents.ts";
 import { electionRoutes } from "./routes/elections.ts";
 import { featureRoutes } from "./routes/features.ts";
 import { groupConfigRoutes } from "./routes/group-configs.ts";
@@ -69,4 +69,4 @@ export const CLUSTER_ROUTES: readonly Route[] = [
   ...metricsRoutes,
 ];
 
-export const ROUTES: readonly Route[] = [...CLUSTER_ROUTES, ...documentRoutes(CLUSTER_ROUTES)];
+export const ROUTES: readonly Route[] = [...CLUSTER_ROUTES, documentOf(CLUSTER_ROUTES).route];

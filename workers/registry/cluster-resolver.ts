@@ -1,19 +1,27 @@
-// Finds the bindings of a cluster by its name: in this isolate, then in Workers KV, and only then in the registry. What it finds
-// can be out of date. That gives no access, because the objects of a cluster know themselves whether it is deleted.
+// Finds the bindings of a cluster by its name: in this isolate, and otherwise in the registry. What it finds can be out of date.
+// That gives no access, because the objects of a cluster know themselves whether it is deleted.
+//
+// Any client can invent names, so lookups have a limited rate. Each lookup also returns the names of all clusters. One lookup
+// therefore answers all waiting requests for invented names, and each real name has a rate of its own, which they cannot use up.
 
 import { BoundedCache } from "../../src/base/bounded-cache.ts";
 import { RATE } from "../../src/limits/limits.ts";
 import { RateLimit } from "../../src/limits/rate-limit.ts";
-import { clusterEnv, registryOf } from "../bindings/cluster-env.ts";
+import { clusterEnv, registryCopyOf, registryOf } from "../bindings/cluster-env.ts";
 import type { ClusterRecord } from "../bindings/cluster-record.ts";
 import type { Env } from "../bindings/env.ts";
+import { executionContext } from "../bindings/wait-until.ts";
 import { unavailable } from "../gateway/http/kafka-error.ts";
-import { realTimers, withDeadline } from "../gateway/http/timers.ts";
-import { hasRegistry, readPublished } from "./published-records.ts";
+import { realTimers, type Timers, wait, withDeadline } from "../gateway/http/timers.ts";
 
 const MAX_CLUSTERS = 1000;
 const FRESH_MS = 60_000;
+/** For one call, and for the wait of a request for its turn. */
 const TIMEOUT_MS = 2000;
+/** A request polls for the lookup of another one, because the platform ends a request that waits for no event of its own. */
+const POLL_MS = 50;
+/** The key of the rate that all unlisted names share. */
+const UNLISTED = "";
 
 interface Entry {
   readonly env: Env;
@@ -21,35 +29,43 @@ interface Entry {
   checkedMs: number;
 }
 
-class ClusterResolver {
+/** The active clusters at one version of the registry. */
+interface Listing {
+  readonly version: number;
+  readonly names: ReadonlySet<string>;
+  /** The number of the last lookup that has confirmed it. */
+  readonly lookup: number;
+}
+
+export class ClusterResolver {
   /** The bindings for every name that has no active cluster. */
   readonly vacant: Env;
   readonly deployment: Env;
+  readonly #timers: Timers;
   readonly #entries = new BoundedCache<string, Entry>(MAX_CLUSTERS);
-  readonly #lookups = new RateLimit(RATE.registryLookupsPerSecond);
+  readonly #rate = new RateLimit(RATE.registryLookupsPerSecond);
+  #listing: Listing = { version: -1, names: new Set(), lookup: 0 };
+  #startedLookups = 0;
 
-  constructor(deployment: Env) {
+  constructor(deployment: Env, timers: Timers = realTimers) {
     this.deployment = deployment;
     this.vacant = clusterEnv(deployment, null);
+    this.#timers = timers;
   }
 
-  /** Throws 503 if this isolate does not know the name, and neither KV nor the registry can tell. */
+  /** Throws 503 if this isolate does not know the name, and neither the registry nor its copy can tell. */
   async resolve(name: string): Promise<Env> {
     const known = this.#entries.get(name);
-    const isStale = known?.env.CLUSTER?.isStale === true;
-    if (known !== undefined) {
-      if (!isStale && Math.abs(Date.now() - known.checkedMs) < FRESH_MS) return known.env;
-      known.checkedMs = Date.now();
+    if (known === undefined) {
+      return this.#find(name).catch(() => {
+        throw unavailable(`Cannot look up cluster ${name}. Nothing was changed.`);
+      });
     }
-    try {
-      const record = await (isStale ? this.#askRegistry(name) : this.#find(name));
-      if (record !== null) return this.learn(record);
-      if (this.#entries.get(name) === known) this.#entries.delete(name);
-      return this.vacant;
-    } catch {
-      if (known !== undefined) return known.env;
-      throw unavailable(`Cannot look up cluster ${name}. Nothing was changed.`);
-    }
+    const nowMs = this.#timers.nowMs();
+    const isFresh = !known.env.CLUSTER?.isStale && Math.abs(nowMs - known.checkedMs) < FRESH_MS;
+    if (isFresh || this.#rate.take(name, nowMs) > 0) return known.env;
+    known.checkedMs = nowMs;
+    return this.#lookUp(name).catch(() => known.env);
   }
 
   /** Returns the bindings for the newest known record with this name. */
@@ -64,27 +80,53 @@ class ClusterResolver {
       return this.vacant;
     }
     const env = clusterEnv(this.deployment, record);
-    return this.#entries.set(record.name, { env, record, checkedMs: Date.now() }).env;
+    return this.#entries.set(record.name, { env, record, checkedMs: this.#timers.nowMs() }).env;
   }
 
-  async #find(name: string): Promise<ClusterRecord | null> {
-    const { deployment } = this;
-    const published = await timed(readPublished(deployment, name)).catch(() => undefined);
-    if (published === undefined) return this.#askRegistry(name);
-    if (published !== null) return published;
-    return (await timed(hasRegistry(deployment))) ? this.#askRegistry(name) : null;
+  /** Only a lookup that begins after the request shows that a name is vacant, so a new cluster is found at once everywhere. */
+  async #find(name: string): Promise<Env> {
+    const earlierLookups = this.#startedLookups;
+    for (let waitedMs = 0; waitedMs <= TIMEOUT_MS; waitedMs += POLL_MS) {
+      const isListed = this.#listing.names.has(name);
+      if (!isListed && this.#listing.lookup > earlierLookups) return this.vacant;
+      if (this.#rate.take(isListed ? name : UNLISTED, this.#timers.nowMs()) === 0)
+        return this.#lookUp(name).catch(() => this.#readCopy(name));
+      await wait(this.#timers, POLL_MS);
+      const learned = this.#entries.get(name);
+      if (learned !== undefined) return learned.env;
+    }
+    throw new Error("no lookup has succeeded");
   }
 
-  async #askRegistry(name: string): Promise<ClusterRecord | null> {
-    // Invented names must not use up the rate of the known ones.
-    const group = this.#entries.get(name) === undefined ? "unknown" : "known";
-    if (this.#lookups.take(group, Date.now()) > 0) throw new Error("too many lookups");
-    return timed(registryOf(this.deployment).find(name));
+  #lookUp(name: string): Promise<Env> {
+    const lookup = withDeadline(this.#timers, TIMEOUT_MS, this.#askRegistry(name));
+    // Other requests wait for the result, so it must arrive even if the client of this one disconnects.
+    executionContext.waitUntil?.(lookup.catch(() => undefined));
+    return lookup;
   }
-}
 
-function timed<T>(work: Promise<T>): Promise<T> {
-  return withDeadline(realTimers, TIMEOUT_MS, work);
+  async #askRegistry(name: string): Promise<Env> {
+    const lookup = ++this.#startedLookups;
+    const known = this.#entries.get(name);
+    const before = this.#listing;
+    const { record, version, names } = await registryOf(this.deployment).lookUp(
+      name,
+      before.version,
+    );
+    if (lookup > this.#listing.lookup)
+      this.#listing = { version, names: names === null ? before.names : new Set(names), lookup };
+    if (record !== null) return this.learn(record);
+    if (this.#entries.get(name) === known) this.#entries.delete(name);
+    return this.vacant;
+  }
+
+  /** The copy can lack a new cluster, so it cannot show that a name is vacant. */
+  async #readCopy(name: string): Promise<Env> {
+    const found = registryCopyOf(this.deployment).find(name);
+    const record = await withDeadline(this.#timers, TIMEOUT_MS, found);
+    if (record === null) throw new Error("the copy of the registry lacks the name");
+    return this.learn(record);
+  }
 }
 
 let resolver: ClusterResolver | undefined;

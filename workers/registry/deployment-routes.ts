@@ -8,7 +8,7 @@ import { basePathOf, clusterNameOf } from "../gateway/http/base-path.ts";
 import { badRequest } from "../gateway/http/kafka-error.ts";
 import { CLUSTER_ROUTES } from "../gateway/route-table.ts";
 import { CREATION_FIELDS, checkCreation } from "../gateway/routes/clusters.ts";
-import { documentRoutes } from "../gateway/routes/documents.ts";
+import { documentOf } from "../gateway/routes/documents.ts";
 import type { GatewayContext } from "../gateway/routing/gateway-context.ts";
 import { fields } from "../gateway/routing/input.ts";
 import type { Route } from "../gateway/routing/route.ts";
@@ -87,11 +87,15 @@ function restoringAnyCluster(single: Route): Route {
 }
 
 const OTHERS: readonly Route[] = [
-  ...CLUSTER_ROUTES.map((route) => {
-    if (route.operationId === "createCluster") return creatingAnyCluster(route);
-    return route.operationId === "uploadRestorePart" ? restoringAnyCluster(route) : route;
+  ...CLUSTER_ROUTES.map((one) => {
+    if (one.operationId === "createCluster") return creatingAnyCluster(one);
+    return one.operationId === "uploadRestorePart" ? restoringAnyCluster(one) : one;
   }),
   ...registryRoutes,
 ];
 
-export const DEPLOYMENT_ROUTES: readonly Route[] = [...OTHERS, ...documentRoutes(OTHERS)];
+const { document, route } = documentOf(OTHERS);
+
+export const DEPLOYMENT_ROUTES: readonly Route[] = [...OTHERS, route];
+/** The OpenAPI document of these routes. */
+export const DEPLOYMENT_DOCUMENT = document;

@@ -1,12 +1,15 @@
 // The Durable Object with the records of all clusters. It stores a change first, and then delivers the record to the objects of
-// the cluster and to Workers KV. Its alarm repeats failed deliveries, deletes expired clusters, and purges deleted ones.
+// the cluster and to a second object of this class, which only keeps copies. Its alarm repeats failed deliveries, deletes expired
+// clusters, and purges deleted ones.
 
 import { DurableObject } from "cloudflare:workers";
-import { clusterEnv } from "../bindings/cluster-env.ts";
+import { clusterEnv, registryCopyOf } from "../bindings/cluster-env.ts";
 import type {
   ClusterRecord,
+  Lookup,
   RecordRpc,
   RegistryChange,
+  RegistryCopyRpc,
   RegistryRefusal,
   RegistryRpc,
 } from "../bindings/cluster-record.ts";
@@ -16,7 +19,6 @@ import { listOf } from "../controller/added-controllers.ts";
 import { errorText, logLine } from "../controller/log.ts";
 import { realTimers, withDeadline } from "../gateway/http/timers.ts";
 import { decideChange } from "./decide-change.ts";
-import { announceRegistry, publish } from "./published-records.ts";
 
 const RETRY_MS = 10_000;
 const CALL_TIMEOUT_MS = 4000;
@@ -34,10 +36,9 @@ interface Delivery {
   failures: Promise<Failures>;
 }
 
-export class RegistryObject extends DurableObject<Env> implements RegistryRpc {
-  /** The last delivery of each cluster. They run in order, so that KV ends with the newest record. */
+export class RegistryObject extends DurableObject<Env> implements RegistryRpc, RegistryCopyRpc {
+  /** The last delivery of each cluster. They run in order, so that the copy ends with the newest record. */
   readonly #deliveries = new Map<string, Delivery>();
-  #isAnnounced = false;
 
   constructor(ctx: DurableObjectState, env: Env) {
     super(ctx, env);
@@ -51,13 +52,24 @@ export class RegistryObject extends DurableObject<Env> implements RegistryRpc {
     return this.#get(name);
   }
 
+  async lookUp(name: string, knownVersion: number): Promise<Lookup> {
+    const version = this.#version();
+    const query = "SELECT name FROM clusters WHERE json_extract(record, '$.state') = 'active'";
+    const rows =
+      version === knownVersion ? null : this.ctx.storage.sql.exec<{ name: string }>(query);
+    return { names: rows && Array.from(rows, (row) => row.name), record: this.#get(name), version };
+  }
+
+  async copy(record: ClusterRecord): Promise<void> {
+    if (record.state === "active") this.#put(record, null);
+    else this.#remove(record.name);
+  }
+
   async list(after: string, limit: number): Promise<readonly ClusterRecord[]> {
-    await this.#announce();
     return this.#select("name > ? ORDER BY name LIMIT ?", after, limit);
   }
 
   async change(name: string, change: RegistryChange): Promise<ClusterRecord | RegistryRefusal> {
-    await this.#announce();
     const record = this.#apply(name, change);
     if ("status" in record) return record;
     const failure = await this.#deliver(name, change);
@@ -107,13 +119,10 @@ export class RegistryObject extends DurableObject<Env> implements RegistryRpc {
   }
 
   #store(changed: ClusterRecord): ClusterRecord {
-    const { kv, sql } = this.ctx.storage;
-    const record = { ...changed, version: (kv.get<number>("version") ?? 0) + 1 };
-    kv.put("version", record.version);
+    const record = { ...changed, version: this.#version() + 1 };
+    this.ctx.storage.kv.put("version", record.version);
     // The changes that a cluster's administrator causes must not postpone its expiry.
-    const alarmMs = Math.min(Date.now() + RETRY_MS, record.dueMs ?? Number.POSITIVE_INFINITY);
-    const row = [record.name, JSON.stringify(record), alarmMs];
-    sql.exec("INSERT OR REPLACE INTO clusters VALUES (?, ?, ?)", ...row);
+    this.#put(record, Math.min(Date.now() + RETRY_MS, record.dueMs ?? Number.POSITIVE_INFINITY));
     this.#setAlarm();
     return record;
   }
@@ -150,8 +159,8 @@ export class RegistryObject extends DurableObject<Env> implements RegistryRpc {
     const failures = new Map<number, string>();
     const record = this.#get(name);
     if (record === null) return failures;
-    const [published] = await Promise.all([
-      failureOf(publish(this.env, record)),
+    const [copyFailure] = await Promise.all([
+      failureOf(registryCopyOf(this.env).copy(record)),
       ...[...record.controllerIds, ...record.addedIds].map(async (id) => {
         const failure = await failureOf(this.#configure(record, id, regions.get(id)));
         if (failure !== null) failures.set(id, failure);
@@ -162,8 +171,8 @@ export class RegistryObject extends DurableObject<Env> implements RegistryRpc {
       const failure = await failureOf(listOf(clusterEnv(this.env, record)).configure(record));
       if (failure !== null) failures.set(LIST_ID, failure);
     }
-    // KV accepts one write of a key per second. Until the next attempt, gateways can ask the registry.
-    const [reason = published] = failures.values();
+    // A change succeeds without the copy, which the next attempt updates.
+    const [reason = copyFailure] = failures.values();
     if (reason !== null) logLine("cluster-delivery-failed", { cluster: name, reason });
     else if (this.#get(name)?.version === record.version) this.#complete(record);
     return failures;
@@ -177,13 +186,22 @@ export class RegistryObject extends DurableObject<Env> implements RegistryRpc {
   }
 
   #complete({ name, state, dueMs }: ClusterRecord): void {
-    if (state === "purged") this.ctx.storage.sql.exec("DELETE FROM clusters WHERE name = ?", name);
+    if (state === "purged") this.#remove(name);
     else this.#schedule(name, dueMs);
     this.#setAlarm();
   }
 
-  async #announce(): Promise<void> {
-    this.#isAnnounced ||= (await failureOf(announceRegistry(this.env))) === null;
+  #version(): number {
+    return this.ctx.storage.kv.get<number>("version") ?? 0;
+  }
+
+  #put(record: ClusterRecord, alarmMs: number | null): void {
+    const row = [record.name, JSON.stringify(record), alarmMs];
+    this.ctx.storage.sql.exec("INSERT OR REPLACE INTO clusters VALUES (?, ?, ?)", ...row);
+  }
+
+  #remove(name: string): void {
+    this.ctx.storage.sql.exec("DELETE FROM clusters WHERE name = ?", name);
   }
 
   #schedule(name: string, alarmMs: number | null): void {

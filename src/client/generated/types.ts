@@ -241,6 +241,7 @@ export interface ControllerFault {
     | "disk-read-only"
     | "disk-failed"
     | "restart-loop"
+    | "timers-stopped"
     | "controller-down";
   /** What was observed, for example the damaged row. */
   readonly detail: string;
@@ -1478,6 +1479,7 @@ export interface KafkaQuorumDiagnostics {
   /** The same afterwards. */
   readonly replied_timestamp_ms: number;
   readonly is_authentication_required: boolean;
+  /** Whether the gateway and all running controllers have one. */
   readonly has_authorizer: boolean;
   readonly has_bootstrap_token: boolean;
   /** The backups in R2. Null without a bucket. */

@@ -102,6 +102,12 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
     remedy:
       "Read the reason in its log. If the reason is not the disk or a property, report a bug.",
   },
+  "timers-stopped": {
+    cause:
+      "The timers of the controller have stopped, so it fences no dead broker and starts no election.",
+    remedy:
+      "Restart the controller; on Cloudflare, deploy again. Unless the system clock was set back, report a bug.",
+  },
   "controller-down": {
     cause: "The controller cannot start, is suspended or overloaded, or the network has failed.",
     remedy: "Check its process and its log.",

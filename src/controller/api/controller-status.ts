@@ -21,4 +21,12 @@ export interface ControllerStatus {
   readonly isVoter: boolean;
   /** True for a leader that has committed a record, and for a follower that had all committed records within the fetch timeout. */
   readonly isCaughtUp: boolean;
+  /** Absent while the controller is parked: it wakes with the properties of that time. */
+  readonly protection?: Protection;
+}
+
+/** The properties of access control with which a controller runs. */
+export interface Protection {
+  readonly hasAuthorizer: boolean;
+  readonly requiresToken: boolean;
 }

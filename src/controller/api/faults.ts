@@ -45,6 +45,8 @@ export const FAULT_NAMES = [
   "disk-failed",
   /** The controller fails again and again after its start. */
   "restart-loop",
+  /** The controller responds, but its clock stands still or its timer does not fire. */
+  "timers-stopped",
   /** The controller does not respond to the gateway. */
   "controller-down",
 ] as const;
@@ -65,6 +67,12 @@ export type FaultCounts = Partial<Record<FaultName, number>>;
 export interface FaultReport {
   readonly faults: readonly Fault[];
   readonly faultCounts: FaultCounts;
+}
+
+/** The host adds this to each reply with a `FaultReport`, and to that of a read with `requiresProgress`. */
+export interface TimerReport {
+  /** The time on the controller's clock up to which its timers have fired. */
+  readonly timersMs?: number;
 }
 
 const ERROR_PATTERNS: readonly (readonly [FaultName, RegExp])[] = [

@@ -29,7 +29,7 @@ function interrupt(prototype: object, methods: readonly string[]): void {
 }
 
 interrupt(ControllerObject.prototype, ["api", "reads", "fetch", "lifecycle", "configure"]);
-interrupt(RegistryObject.prototype, ["find", "list", "change"]);
+interrupt(RegistryObject.prototype, ["find", "lookUp", "copy", "list", "change"]);
 
 export { ControllerObject, RegistryObject };
 

@@ -1,4 +1,4 @@
-/** A deployment on workerd alone, without Miniflare's proxies, KV or R2. */
+/** A deployment on workerd alone, without Miniflare's proxies or R2. */
 
 import { spawn } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";

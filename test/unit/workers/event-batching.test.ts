@@ -1,7 +1,11 @@
 /** When the host handles the queued requests of clients. */
 
 import { expect, test } from "vitest";
-import { EventBatching, MAX_BATCH_SIZE } from "../../../workers/controller/event-batching.ts";
+import {
+  EventBatching,
+  type Load,
+  MAX_BATCH_SIZE,
+} from "../../../workers/controller/event-batching.ts";
 
 /** The state after a batch of `queued` requests. */
 function after(queued: number): EventBatching {
@@ -11,10 +15,14 @@ function after(queued: number): EventBatching {
   return batching;
 }
 
+function isDue(batching: EventBatching, load: Load, nowMs: number): boolean {
+  return nowMs >= batching.dueMs(load);
+}
+
 test("A single request is handled at once, also while a change is pending", () => {
-  expect(new EventBatching().isDue({ queued: 1, pending: 0 }, 0)).toBe(true);
-  expect(after(1).isDue({ queued: 1, pending: 0 }, 0)).toBe(true);
-  expect(after(1).isDue({ queued: 1, pending: 1 }, 0)).toBe(true);
+  expect(isDue(new EventBatching(), { queued: 1, pending: 0 }, 0)).toBe(true);
+  expect(isDue(after(1), { queued: 1, pending: 0 }, 0)).toBe(true);
+  expect(isDue(after(1), { queued: 1, pending: 1 }, 0)).toBe(true);
 });
 
 test.each([
@@ -29,8 +37,8 @@ test.each([
 ])("After %i concurrent requests a batch is handled when %i are queued", (concurrent, size) => {
   const batching = after(concurrent);
   for (const pending of [0, 5]) {
-    expect(batching.isDue({ queued: size - 1, pending }, 0)).toBe(false);
-    expect(batching.isDue({ queued: size, pending }, 0)).toBe(true);
+    expect(isDue(batching, { queued: size - 1, pending }, 0)).toBe(false);
+    expect(isDue(batching, { queued: size, pending }, 0)).toBe(true);
   }
   expect(size).toBeLessThanOrEqual(MAX_BATCH_SIZE);
 });
@@ -38,23 +46,23 @@ test.each([
 test("A batch waits at most 2 ms for more requests, and at most 10 ms for a round trip to the followers", () => {
   const batching = after(8);
   batching.restartTimer(1000);
-  expect(batching.isDue({ queued: 1, pending: 0 }, 1001)).toBe(false);
-  expect(batching.isDue({ queued: 1, pending: 0 }, 1002)).toBe(true);
-  expect(batching.isDue({ queued: 1, pending: 3 }, 1009)).toBe(false);
-  expect(batching.isDue({ queued: 1, pending: 3 }, 1010)).toBe(true);
+  expect(isDue(batching, { queued: 1, pending: 0 }, 1001)).toBe(false);
+  expect(isDue(batching, { queued: 1, pending: 0 }, 1002)).toBe(true);
+  expect(isDue(batching, { queued: 1, pending: 3 }, 1009)).toBe(false);
+  expect(isDue(batching, { queued: 1, pending: 3 }, 1010)).toBe(true);
 });
 
 test("Pending changes count as concurrent requests", () => {
   const batching = after(1);
   batching.onBatch({ queued: 3, pending: 5 }, 0);
-  expect(batching.isDue({ queued: 7, pending: 0 }, 0)).toBe(false);
-  expect(batching.isDue({ queued: 8, pending: 0 }, 0)).toBe(true);
+  expect(isDue(batching, { queued: 7, pending: 0 }, 0)).toBe(false);
+  expect(isDue(batching, { queued: 8, pending: 0 }, 0)).toBe(true);
 });
 
 test("The estimate of concurrent requests decays with each batch", () => {
   const batching = after(8);
   let batches = 0;
-  while (!batching.isDue({ queued: 1, pending: 0 }, 0)) {
+  while (!isDue(batching, { queued: 1, pending: 0 }, 0)) {
     batching.onBatch({ queued: 1, pending: 0 }, 0);
     batches += 1;
   }

@@ -19,7 +19,7 @@ let reply: ApiReply;
 let lines: string[];
 
 beforeEach(() => {
-  serve = createFetchHandler(() => null);
+  serve = createFetchHandler(() => null, false);
   vi.useFakeTimers({ toFake: ["Date"] });
   lines = [];
   vi.spyOn(console, "log").mockImplementation((line: string) => lines.push(line));

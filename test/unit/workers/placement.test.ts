@@ -1,4 +1,4 @@
-/** The location hints and the creation gate. Miniflare ignores hints and its KV never fails, so the bindings are recorded here. */
+/** The location hints and the creation gate. Miniflare ignores hints and retries, so the bindings are recorded here. */
 
 import { expect, test } from "vitest";
 import { controllerStub } from "../../../workers/bindings/controller-stub.ts";
@@ -6,7 +6,9 @@ import type { Env } from "../../../workers/bindings/env.ts";
 import { directoryOf } from "../../../workers/directory/durable-object-directory.ts";
 import { decideChange } from "../../../workers/registry/decide-change.ts";
 
-test("every stub has the location of its controller, in whichever Worker it runs", async () => {
+const retry = { maxRetries: 0 };
+
+test("every stub has the location of its controller and no retries of the platform, in whichever Worker it runs", async () => {
   const namespace = (worker: string) => ({
     getByName: (...args: unknown[]) => ({ api: async () => [worker, ...args] }),
   });
@@ -17,9 +19,9 @@ test("every stub has the location of its controller, in whichever Worker it runs
   };
   const stubs = [1, 2, 3].map((id) => controllerStub(env as unknown as Env, id));
   expect(await Promise.all(stubs.map((stub) => stub?.api({})))).toEqual([
-    ["own", "controller-1", { locationHint: "weur" }],
-    ["other", "controller-2", { locationHint: "enam" }],
-    ["own", "controller-3", undefined],
+    ["own", "controller-1", { locationHint: "weur", retry }],
+    ["other", "controller-2", { locationHint: "enam", retry }],
+    ["own", "controller-3", { retry }],
   ]);
 });
 
@@ -28,10 +30,10 @@ test("a first voter has the location at its position, and later ids take those l
   const env = { CONTROLLER, CONTROLLER_IDS: "2147483647, 0", CONTROLLER_LOCATIONS: "weur,enam" };
   const stubs = [0, 1, 2, 2_147_483_647].map((id) => controllerStub(env as unknown as Env, id));
   expect(await Promise.all(stubs.map((stub) => stub?.api({})))).toEqual([
-    ["controller-0", { locationHint: "enam" }],
-    ["controller-1", { locationHint: "weur" }],
-    ["controller-2", { locationHint: "enam" }],
-    ["controller-2147483647", { locationHint: "weur" }],
+    ["controller-0", { locationHint: "enam", retry }],
+    ["controller-1", { locationHint: "weur", retry }],
+    ["controller-2", { locationHint: "enam", retry }],
+    ["controller-2147483647", { locationHint: "weur", retry }],
   ]);
 });
 

@@ -56,11 +56,25 @@ const CONVERSION: ConversionConfig & { definitions: Record<string, v.GenericSche
 
 const NAMES = new Map(Object.entries(DEFINITIONS).map(([name, schema]) => [schema, name]));
 
-/** The library converts all `definitions` again in each call, so callers that need none pass none. */
-export function jsonSchema(schema: v.GenericSchema, definitions = DEFINITIONS): JsonObject {
+/** With `definitions`, the library would convert all of them again in each call. */
+const WITH_REFERENCES: ConversionConfig = {
+  ...CONVERSION,
+  definitions: {},
+  overrideSchema(context) {
+    const name = NAMES.get(context.valibotSchema);
+    if (name === undefined) return CONVERSION.overrideSchema?.(context);
+    return { $ref: `#/components/schemas/${name}` };
+  },
+};
+
+/** Converts a schema, with references to those that have a name. */
+export function jsonSchema(schema: v.GenericSchema): JsonObject {
   if (NAMES.has(schema)) return { $ref: `#/components/schemas/${NAMES.get(schema)}` };
-  const conversion = { ...CONVERSION, definitions };
-  const { $schema: _, $defs: __, ...converted } = toJsonSchema(schema, conversion) as JsonObject;
+  const {
+    $schema: _,
+    $defs: __,
+    ...converted
+  } = toJsonSchema(schema, WITH_REFERENCES) as JsonObject;
   // Query parameters are strings, but the default must have the type of the schema.
   if (typeof converted.default === "string" && converted.type === "integer") {
     return { ...converted, default: Number(converted.default) };
@@ -147,7 +161,7 @@ function responsesOf(route: Route): JsonObject {
 function parametersOf(route: Route): JsonObject[] {
   const parameters: JsonObject[] = [];
   const add = (place: string, name: string, schema: v.GenericSchema) => {
-    const { description, ...rest } = jsonSchema(schema, {});
+    const { description, ...rest } = jsonSchema(schema);
     parameters.push({
       name,
       in: place,

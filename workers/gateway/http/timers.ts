@@ -5,7 +5,10 @@ import { readClock } from "./system-clock.ts";
 export interface Timers {
   /** The system clock. It jumps when it is set, and after a pause of the process. */
   nowMs(): number;
-  /** Calls `run` once after `delayMs`. Returns a function that cancels the timer. */
+  /**
+   * Calls `run` once after `delayMs`, rounded up: on Cloudflare the clock advances by exactly the delay, and a fraction would count
+   * as none. Returns a function that cancels the timer.
+   */
   after(delayMs: number, run: () => void): () => void;
 }
 
@@ -18,7 +21,7 @@ export const realTimers: Timers = {
     let isOff = false;
     const timer = setTimeout(() => {
       if (!isOff) run();
-    }, delayMs);
+    }, Math.ceil(delayMs));
     return () => {
       isOff = true;
       // The platform drops a request's timers at its end, which costs less than clearTimeout.

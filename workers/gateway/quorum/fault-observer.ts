@@ -5,11 +5,13 @@ import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
 import {
   type Fault,
   type FaultCounts,
+  type FaultName,
   type FaultReport,
   faultOfError,
 } from "../../../src/controller/api/faults.ts";
 import { type Timers, withDeadline } from "../http/timers.ts";
 import { askVoters, type ControllerDirectory } from "./controller-directory.ts";
+import { callCheckingTimers } from "./stopped-timers.ts";
 
 export interface Observation {
   readonly controllerId: number;
@@ -22,12 +24,15 @@ export interface Observation {
 
 type ReportingRequest = Extract<ApiRequest, { kind: "member" | "metrics" }>;
 
+/** The faults that only a caller can see. The host of the controller logs and counts the others. */
+const SEEN_BY_GATEWAY: readonly FaultName[] = ["controller-down", "timers-stopped"];
+
 export class FaultObserver {
   readonly #timers: Timers;
   readonly #writeLine: (line: string) => void;
-  /** By the id of each controller whose last call has failed. */
+  /** By the id of each controller whose last call has failed, or has shown stopped timers. */
   readonly #failures = new Map<number, Fault>();
-  readonly #downCounts = new Map<number, number>();
+  readonly #counts = new Map<number, FaultCounts>();
 
   constructor(timers: Timers, writeLine: (line: string) => void) {
     this.#timers = timers;
@@ -40,19 +45,26 @@ export class FaultObserver {
     request: ReportingRequest,
     timeoutMs: number,
   ): Promise<Observation[]> {
+    const call = (id: number) =>
+      callCheckingTimers(() => directory.call(id, request), this.#timers);
     const ask = (id: number): Promise<Observation> =>
-      withDeadline(this.#timers, timeoutMs, directory.call(id, request)).then(
-        (reply) => this.#onReply(id, reply),
+      withDeadline(this.#timers, timeoutMs, call(id)).then(
+        ({ reply, stoppedMs }) => this.#onReply(id, reply, stoppedMs),
         (error: unknown) => this.#onError(id, error),
       );
     return [...(await askVoters(directory, ask)).values()];
   }
 
-  #onReply(controllerId: number, reply: ApiReply): Observation {
-    this.#setFailure(controllerId, null);
+  #onReply(controllerId: number, reply: ApiReply, stoppedMs: number | null): Observation {
+    const stopped = stoppedMs === null ? null : stoppedTimersFault(stoppedMs);
+    this.#setFailure(controllerId, stopped);
     const { faults = [], faultCounts } = reply as Partial<FaultReport>;
-    const down = { "controller-down": this.#downCounts.get(controllerId) ?? 0 };
-    return { controllerId, reply, faults, faultCounts: { ...faultCounts, ...down } };
+    return {
+      controllerId,
+      reply,
+      faults: stopped === null ? faults : [...faults, stopped],
+      faultCounts: { ...faultCounts, "controller-down": 0, ...this.#counts.get(controllerId) },
+    };
   }
 
   #onError(controllerId: number, error: unknown): Observation {
@@ -65,7 +77,7 @@ export class FaultObserver {
     return { controllerId, reply: null, faults: [fault], faultCounts: null };
   }
 
-  /** Logs the start and the end of "controller-down". The host of the controller logs the other faults. */
+  /** Logs the start and the end of a fault in `SEEN_BY_GATEWAY`. */
   #setFailure(controllerId: number, fault: Fault | null): void {
     const known = this.#failures.get(controllerId);
     if (fault === null) this.#failures.delete(controllerId);
@@ -74,11 +86,16 @@ export class FaultObserver {
     const nowMs = this.#timers.nowMs();
     const log = (event: string, fields: object): void =>
       this.#writeLine(logJson({ event, controllerId, ...fields }));
-    if (known?.name === "controller-down") {
+    if (known !== undefined && SEEN_BY_GATEWAY.includes(known.name))
       log("fault-cleared", { fault: known.name, durationMs: nowMs - known.sinceMs });
-    } else if (fault?.name === "controller-down") {
-      this.#downCounts.set(controllerId, (this.#downCounts.get(controllerId) ?? 0) + 1);
-      log(fault.name, { detail: fault.detail });
-    }
+    if (fault === null || !SEEN_BY_GATEWAY.includes(fault.name)) return;
+    const counts = this.#counts.get(controllerId) ?? {};
+    this.#counts.set(controllerId, { ...counts, [fault.name]: (counts[fault.name] ?? 0) + 1 });
+    log(fault.name, { detail: fault.detail });
   }
+}
+
+function stoppedTimersFault(sinceMs: number): Fault {
+  const detail = `no timer has fired since ${new Date(sinceMs).toISOString()}`;
+  return { name: "timers-stopped", detail, sinceMs };
 }

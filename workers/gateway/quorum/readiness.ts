@@ -1,4 +1,4 @@
-/** Checks within a short time whether a majority is parked, or confirms an active controller whose changes make progress. */
+/** Checks within a short time whether a majority is parked, or confirms an active controller whose changes and timers make progress. */
 
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
 import type { OffsetAndEpoch } from "../../../src/controller/api/offset-and-epoch.ts";
@@ -6,6 +6,7 @@ import { ParkedReplies, WAKE } from "../../../src/controller/api/parked.ts";
 import { RateLimit } from "../../../src/limits/rate-limit.ts";
 import { type Timers, wait } from "../http/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";
+import { callCheckingTimers } from "./stopped-timers.ts";
 
 type Readiness =
   | {
@@ -16,6 +17,7 @@ type Readiness =
     }
   | { readonly kind: "not-formatted" }
   | { readonly kind: "stalled"; readonly reason: string }
+  | { readonly kind: "timers-stopped"; readonly controllerId: number }
   | { readonly kind: "no-majority" };
 
 /** Less than the 2 s for which load balancers wait, and longer than an election takes. */
@@ -61,8 +63,11 @@ export function readiness(directory: ControllerDirectory, timers: Timers): Promi
     const ask = async (id: number): Promise<void> => {
       while (found === null) {
         const request = parked.mustWake(id, timers.nowMs()) ? WAKE : PROBE;
-        const reply = await directory.call(id, request).catch(() => null);
+        const checked = callCheckingTimers(() => directory.call(id, request), timers);
+        const { reply = null, stoppedMs = null } = (await checked.catch(() => null)) ?? {};
         if (found !== null) return;
+        if (stoppedMs !== null && reply?.kind === "result")
+          return end({ kind: "timers-stopped", controllerId: id });
         learn(id, parked.add(id, reply, timers.nowMs()) ?? reply);
         await wait(timers, RETRY_INTERVAL_MS);
       }

@@ -11,6 +11,7 @@ import { openBackup } from "../backup/open-backup.ts";
 import { finishRestore, readProgress, uploadPart } from "../backup/restore-cluster.ts";
 import { badRequest, notFound } from "../http/kafka-error.ts";
 import { readMembers } from "../quorum/read-members.ts";
+import { readProtection } from "../quorum/read-protection.ts";
 import { responseStream } from "../routing/bodies.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { fields, integer, integerText, text } from "../routing/input.ts";
@@ -107,8 +108,7 @@ const describe = route({
     return call.ok({
       controller_ids: quorumClient.directory.ids(),
       empty_controller_ids: emptyIds,
-      has_authorizer: quorumClient.access.hasAuthorizer === true,
-      is_authentication_required: quorumClient.access.isRequired,
+      ...(await readProtection(quorumClient)),
     });
   },
 });

@@ -8,6 +8,7 @@ import { hostnameOf } from "../http/origin.ts";
 import { withDeadline } from "../http/timers.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { readMembers } from "../quorum/read-members.ts";
+import { readProtection } from "../quorum/read-protection.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { DESCRIBE_CLUSTER, type Route, route } from "../routing/route.ts";
 import { DIAGNOSTICS_SCHEMAS } from "../schemas/diagnostics-schemas.ts";
@@ -41,7 +42,8 @@ const diagnostics = route({
         ? { probe: null, error: "it does not respond" }
         : await probe(quorumClient, id, host === "cloudflare")),
     }));
-    const [backups, ...probed] = await Promise.all([
+    const [protection, backups, ...probed] = await Promise.all([
+      readProtection(quorumClient),
       readBackups(quorumClient, call.clusterId),
       ...voters,
     ]);
@@ -51,8 +53,7 @@ const diagnostics = route({
       gateway_controller_id: directory.nearestId ?? null,
       received_timestamp_ms: receivedMs,
       replied_timestamp_ms: timers.nowMs(),
-      is_authentication_required: access.isRequired,
-      has_authorizer: access.hasAuthorizer === true,
+      ...protection,
       has_bootstrap_token: access.bootstrapToken !== null,
       backups,
       voters: probed,

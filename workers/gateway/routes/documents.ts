@@ -5,8 +5,8 @@ import { openApiDocument } from "../docs/openapi.ts";
 import { PublicFile } from "../routing/public-file.ts";
 import { type Route, route } from "../routing/route.ts";
 
-/** Returns the routes that document `others` and themselves. */
-export function documentRoutes(others: readonly Route[]): readonly Route[] {
+/** Returns the document of `others` and of its own route, and that route. */
+export function documentOf(others: readonly Route[]): { document: PublicFile; route: Route } {
   const document = new PublicFile(() => JSON.stringify(openApiDocument([...others, openapi])), {
     "Content-Type": "application/json",
   });
@@ -20,5 +20,5 @@ export function documentRoutes(others: readonly Route[]): readonly Route[] {
     permission: null,
     handle: ({ context }) => document.respond(context),
   });
-  return [openapi];
+  return { document, route: openapi };
 }

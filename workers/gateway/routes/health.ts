@@ -26,7 +26,7 @@ const ready = route({
   tag: "Cluster",
   summary: "Check readiness",
   description:
-    "Fails unless a majority confirms an active controller whose changes make progress. Writes nothing.",
+    "Fails unless a majority confirms an active controller whose changes make progress, and whose timers run. Writes nothing.",
   responses: { 200: { description: "OK.", schema: CLUSTER_SCHEMAS.Health } },
   errors: [503],
   permission: null,
@@ -37,6 +37,10 @@ const ready = route({
       call.request.asOf = found.asOf;
       return call.ok({ status: "ok", controller_id: found.controllerId });
     }
+    if (found.kind === "timers-stopped")
+      throw unavailable(
+        `The timers of controller ${found.controllerId} have stopped, so no dead broker is fenced. Restart it.`,
+      );
     if (call.quorumClient.access.isFollower) {
       const reason = found.kind === "stalled" ? found.reason : "it does not respond";
       throw unavailable(`The follower is not current: ${reason}.`);

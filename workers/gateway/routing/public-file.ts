@@ -13,17 +13,23 @@ export class PublicFile {
   /** A public response is sent in small pieces, and each one waits for a turn of a busy process. */
   #compressed: Uint8Array<ArrayBuffer> | null = null;
 
-  /** `text` is called at the first request, because most isolates never get one. */
+  /** `text` is called at the first use, because most isolates never need it. */
   constructor(text: () => string, headers: Readonly<Record<string, string>>) {
     this.#text = text;
     this.#headers = headers;
   }
 
-  async respond(context: GatewayContext): Promise<Response> {
+  /** Returns the content. A caller can use this to move the work out of the first request. */
+  encode(): Uint8Array<ArrayBuffer> {
     this.#bytes ??= new Uint8Array(new TextEncoder().encode(this.#text()));
+    return this.#bytes;
+  }
+
+  async respond(context: GatewayContext): Promise<Response> {
+    const bytes = this.encode();
     if (!acceptsGzip(context.req.raw))
-      return new Response(inPieces(context, this.#bytes), { headers: this.#headers });
-    this.#compressed ??= await gzip(this.#bytes);
+      return new Response(inPieces(context, bytes), { headers: this.#headers });
+    this.#compressed ??= await gzip(bytes);
     const headers = { ...this.#headers, "Content-Encoding": "gzip" };
     const init = { headers, encodeBody: "manual" } as const;
     return new Response(inPieces(context, this.#compressed), init);

@@ -10,7 +10,7 @@ import { uuidOf } from "../quorum/idempotency.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import type { RequestState } from "../quorum/request-state.ts";
 import { responseBody } from "./bodies.ts";
-import { IF_MATCH, IF_NONE_MATCH, namesEtag, strongEtags } from "./etags.ts";
+import { IF_MATCH, IF_NONE_MATCH, namesEtag, requiredEtags } from "./etags.ts";
 import { type GatewayContext, publicUrl } from "./gateway-context.ts";
 import { encodePageToken } from "./parameters.ts";
 import { Links } from "./presentation.ts";
@@ -129,7 +129,7 @@ export class Call<P, Q, B> {
   precondition(resource: TaggedResource): { readonly precondition?: Precondition } {
     const header = this.context.req.header(IF_MATCH);
     if (header === undefined) return {};
-    return { precondition: { resource, etags: strongEtags(header) } };
+    return { precondition: { resource, etags: requiredEtags(header) } };
   }
 }
 

@@ -54,7 +54,10 @@ export const DIAGNOSTICS_SCHEMAS = {
     received_timestamp_ms: described(count, "The clock of the gateway before the measurements."),
     replied_timestamp_ms: described(count, "The same afterwards."),
     is_authentication_required: v.boolean(),
-    has_authorizer: v.boolean(),
+    has_authorizer: described(
+      v.boolean(),
+      "Whether the gateway and all running controllers have one.",
+    ),
     has_bootstrap_token: v.boolean(),
     backups: described(v.nullable(Backups), "The backups in R2. Null without a bucket."),
     voters: v.array(Voter),

@@ -57,7 +57,14 @@ function factsOf(changes: Changes = {}): Facts {
   return {
     url: "https://quorate.example",
     clusterId: "c",
-    quorum: { leaderId: 1, hosts: new Map(), uptimesMs: new Map(), stall: null, problems: [] },
+    quorum: {
+      leaderId: 1,
+      hosts: new Map(),
+      uptimesMs: new Map(),
+      stall: null,
+      problems: [],
+      stoppedIds: [],
+    },
     sentMs: NOW_MS - 220,
     receivedMs: NOW_MS + 20,
     certificates: {

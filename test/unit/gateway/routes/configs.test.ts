@@ -225,11 +225,11 @@ test("If-Match refuses a config change after another change to the topic's confi
     message: `If-Match does not match the current ETag ${now}. Nothing was changed.`,
   });
   expect(await shownValue(path)).toBe("1");
-  for (const header of ["*", `"other", ${now}`, ` ${now} `]) {
+  for (const header of ["*", `"other", ${now}`, ` ${now} `, `W/${now}`]) {
     const answer = await gateway.ask("PUT", path, { value: "1" }, { "If-Match": header });
     expect(answer.status, header).toBe(204);
   }
-  for (const header of [`W/${now}`, '"*"', '"other"']) {
+  for (const header of ['W/"other"', 'W/"*"', '"*"', '"other"']) {
     const answer = await gateway.ask("DELETE", path, undefined, { "If-Match": header });
     expect(answer.status, header).toBe(412);
   }
