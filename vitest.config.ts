@@ -46,6 +46,11 @@ const OPTIONS: Record<Layer, TestProjectInlineConfiguration["test"]> = {
   kafka: { ...WITH_KAFKA, include: ["bench/**/*.kafka.*test.ts"], fileParallelism: false },
   browser: WITH_KAFKA,
   docs: WITH_KAFKA,
+  // These tests wait for the timeouts of brokers most of the time.
+  production: {
+    ...withBuild("test/support/prepare-kafka.ts", "harness/production/install-workerd.ts"),
+    ...(!isLongRun() && { maxWorkers: 2 * availableParallelism() }),
+  },
   containers: {
     ...timeouts(30),
     globalSetup: ["test/support/prepare-images.ts"],

@@ -28,6 +28,7 @@ import { addDemoCommands } from "./server/demo-commands.ts";
 import { addFollowCommand } from "./server/follow-command.ts";
 import { addFormatCommands } from "./server/format-commands.ts";
 import { addStartCommand } from "./server/start-command.ts";
+import { addSmokeTestCommand } from "./smoke-test/smoke-test-command.ts";
 import { addMigrateCommand } from "./transfer/migrate-command.ts";
 import { addTransferCommands } from "./transfer/transfer-commands.ts";
 import { addVerifyCommand } from "./transfer/verify-command.ts";
@@ -64,6 +65,7 @@ export function createProgram(): Command {
   addTransferCommands(program);
   addMigrateCommand(program);
   addDeployCommands(program);
+  addSmokeTestCommand(program);
   addCompletionCommand(program);
   for (const command of program.commands) {
     if (HOST_COMMANDS.includes(command.name())) command.hook("preAction", requireSupportedPlatform);

@@ -41,6 +41,7 @@ const PARTS: Readonly<Record<Layer, readonly Part[]>> = {
   ],
   browser: [{ lane: "mixed" }],
   docs: [{ lane: "Node" }],
+  production: [{ lane: "JVM" }],
   // It needs root.
   containers: [],
 };

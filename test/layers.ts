@@ -8,6 +8,7 @@ export const LAYERS = [
   "kafka",
   "browser",
   "docs",
+  "production",
   "containers",
 ] as const;
 

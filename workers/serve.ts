@@ -2,7 +2,7 @@
 
 import { BufferedLog } from "./bindings/buffered-log.ts";
 import { DEFAULT_CLUSTER } from "./bindings/cluster-record.ts";
-import { accessOf, type Env } from "./bindings/env.ts";
+import { accessOf, clusterKeyOf, type Env } from "./bindings/env.ts";
 import { withTime } from "./controller/log.ts";
 import { isRunning } from "./directory/controller-link.ts";
 import { directoryOf } from "./directory/durable-object-directory.ts";
@@ -23,6 +23,9 @@ import { DEPLOYMENT_DOCUMENT, DEPLOYMENT_ROUTES } from "./registry/deployment-ro
 /** The paths that need no cluster. */
 const OF_DEPLOYMENT = /^\/(?:registry\/|livez$|openapi\.json$)/;
 const CREATION = /^(?:\/kafka)?\/v3\/clusters$/;
+/** Calls no controller, so only the registry can reveal that the name belongs to a new cluster. Clients keep the id that it returns. */
+const FROM_CACHE = /^\/v1\/metadata\/id/;
+const MAX_REPEATED_BYTES = 16_384;
 
 const requestLines = new BufferedLog();
 let isLogBuffered = false;
@@ -103,12 +106,28 @@ async function routeToCluster(
   const isCreation = request.method === "POST" && CREATION.test(path);
   let cluster = resolver.vacant;
   try {
-    if (!OF_DEPLOYMENT.test(path)) cluster = await resolver.resolve(name ?? DEFAULT_CLUSTER);
+    if (!OF_DEPLOYMENT.test(path))
+      cluster = await resolver.resolve(name ?? DEFAULT_CLUSTER, FROM_CACHE.test(path));
   } catch (error) {
     // A creation asks the registry itself.
     if (!isCreation) return errorResponse(error as HttpError);
   }
-  return app.fetch(request, cluster, ctx);
+  const again = repeatable(request);
+  const response = await app.fetch(request, cluster, ctx);
+  if (again === null || !cluster.CLUSTER?.isStale) return response;
+  // The objects have replied that their cluster is gone. Its name may belong to a new one, which this isolate has not met yet.
+  const current = await resolver.resolve(name ?? DEFAULT_CLUSTER).catch(() => cluster);
+  const isReplaced = ![clusterKeyOf(cluster), ""].includes(clusterKeyOf(current));
+  if (!isReplaced) return response;
+  await response.body?.cancel();
+  return app.fetch(again, current, ctx);
+}
+
+/** The request for a second attempt; null if its body would take too much memory. */
+function repeatable(request: Request): Request | null {
+  if (request.body === null) return request;
+  const bytes = Number(request.headers.get("Content-Length") ?? Number.NaN);
+  return bytes <= MAX_REPEATED_BYTES ? (request.clone() as Request) : null;
 }
 
 function errorResponse(error: HttpError): Response {

@@ -1,6 +1,6 @@
 /** Brokers without data behind a real bridge. They send heartbeats and fetch the metadata as often as Kafka's do. */
 
-import type { Deployment } from "../../harness/deployment/deployment.ts";
+import type { Platform } from "../../harness/production/platform.ts";
 import { SimulatedBroker } from "../../harness/simulated-broker.ts";
 import { startBridge } from "../../host/bridge/bridge.ts";
 import { endpointsOf } from "../../host/bridge/endpoints.ts";
@@ -15,7 +15,7 @@ const FETCH_MAX_WAIT_MS = 500;
 
 /** Returns the function that stops them. It rejects if a fetch has failed, as after an election. */
 export async function startBrokers(
-  deployment: Deployment,
+  deployment: Platform,
   token: string,
   count: number,
 ): Promise<() => Promise<void>> {

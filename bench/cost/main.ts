@@ -1,7 +1,7 @@
-/** `npm run bench -- cost`: counts what a cluster under Miniflare uses, and prints its monthly price on Cloudflare. */
+/** `npm run bench -- cost`: counts what a cluster uses on the imitated platform, and prints its monthly price on Cloudflare. */
 
 import { parseArgs } from "node:util";
-import { type Deployment, deploy } from "../../harness/deployment/deployment.ts";
+import { type Platform, startPlatform } from "../../harness/production/platform.ts";
 import { waitMs } from "../../harness/wait.ts";
 import { freePorts } from "../../host/network/ports.ts";
 import { startBrokers } from "./brokers.ts";
@@ -58,14 +58,14 @@ if (values.help || !isValid || !names.every((name) => name in CASES)) {
   process.exit(values.help ? 0 : 2);
 }
 
-console.log("| 30 days | GB-s | requests | rows written | rows read | price |");
-console.log("|---|---|---|---|---|---|");
+console.log("| 30 days | GB-s | requests | rows written | rows read | list price | bill |");
+console.log("|---|---|---|---|---|---|---|");
 const notes: string[] = [];
 for (const name of names) await measure(name, CASES[name] as Case);
 for (const note of notes) console.log(`\n${note}`);
 
 async function measure(name: string, { brokers, properties, probeMs }: Case): Promise<void> {
-  const deployment = await deploy({ controllerCount, properties: properties ?? {} });
+  const deployment = await startPlatform({ controllerCount, properties: properties ?? {} });
   try {
     const [firstPort] = await freePorts(controllerCount);
     const token = await deployment.createCluster(firstPort);
@@ -76,11 +76,13 @@ async function measure(name: string, { brokers, properties, probeMs }: Case): Pr
     await deployment.takeUsage();
     await runWindow(deployment, token, probeMs);
     const usage = await deployment.takeUsage();
-    const cost = monthlyCost(usage, controllerCount - deployment.parkedCount(), seconds);
-    const { gigabyteSeconds, requests, rowsWritten, rowsRead, dollars } = cost;
+    const cost = monthlyCost(usage, controllerCount);
+    const { gigabyteSeconds, requests, rowsWritten, rowsRead, dollars, billDollars } = cost;
     const counts = [gigabyteSeconds, requests, rowsWritten, rowsRead];
     const cells = counts.map((count) => Math.round(count).toLocaleString("en-US"));
-    console.log(`| ${name} | ${cells.join(" | ")} | $${dollars.toFixed(2)} |`);
+    console.log(
+      `| ${name} | ${cells.join(" | ")} | $${dollars.toFixed(2)} | $${billDollars.toFixed(2)} |`,
+    );
     if (stopBrokers) await stopBrokers();
     if (parks && probeMs === undefined) notes.push(await firstRequest(deployment, token));
   } finally {
@@ -88,7 +90,7 @@ async function measure(name: string, { brokers, properties, probeMs }: Case): Pr
   }
 }
 
-async function runWindow(deployment: Deployment, token: string, probeMs?: number): Promise<void> {
+async function runWindow(deployment: Platform, token: string, probeMs?: number): Promise<void> {
   const endMs = performance.now() + 1000 * seconds;
   const { gateway } = deployment.clientOf(token);
   for (
@@ -102,7 +104,7 @@ async function runWindow(deployment: Deployment, token: string, probeMs?: number
   await waitMs(endMs - performance.now());
 }
 
-async function firstRequest(deployment: Deployment, token: string): Promise<string> {
+async function firstRequest(deployment: Platform, token: string): Promise<string> {
   const startMs = performance.now();
   await deployment.clientOf(token).accessTokens.create({ principal: "User:first" });
   const elapsedMs = Math.round(performance.now() - startMs);

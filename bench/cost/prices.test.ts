@@ -4,24 +4,29 @@ import { expect, test } from "vitest";
 import { NO_USAGE } from "../../harness/deployment/usage.ts";
 import { monthlyCost } from "./prices.ts";
 
-test("the usage of an hour is scaled to 30 days, and 20 messages count as one request", () => {
+test("the usage of an hour is scaled to 30 days, 20 messages count as one request, and the bill is rounded up to millions", () => {
   const usage = {
-    starts: 3,
+    elapsedMs: 3_600_000,
+    awakeMs: 3_600_000,
     calls: 100,
     alarms: 900,
     messages: 20_000,
     rowsRead: 1e6,
     rowsWritten: 1000,
   };
-  expect(monthlyCost(usage, 3, 3600)).toEqual({
+  expect(monthlyCost(usage, 3)).toEqual({
     gigabyteSeconds: expect.closeTo(995_328),
     requests: 1_440_000,
     rowsWritten: 720_000,
     rowsRead: 720_000_000,
     dollars: expect.closeTo(12.4416 + 0.216 + 0.72 + 0.72, 6),
+    billDollars: expect.closeTo(5 + 12.5 + 0.15, 6),
   });
 });
 
-test("objects that can hibernate and get no event cost nothing", () => {
-  expect(monthlyCost(NO_USAGE, 0, 300).dollars).toBe(0);
+test("objects that can hibernate and get no event cost only the plan", () => {
+  expect(monthlyCost({ ...NO_USAGE, elapsedMs: 300_000, awakeMs: 0 }, 3)).toMatchObject({
+    dollars: 0,
+    billDollars: 5,
+  });
 });

@@ -5,7 +5,7 @@ import type { Command } from "commander";
 import { DEFAULT_KAFKA_PORT } from "../../host/network/ports.ts";
 import { writePrivateFile } from "../../host/storage/secrets/private-files.ts";
 import {
-  DEPLOYMENT_TOKEN_FILE,
+  DEPLOYMENT_SECRETS,
   deploymentTokenFor,
 } from "../../host/storage/secrets/secret-sources.ts";
 import {
@@ -101,10 +101,15 @@ export function addClusterCommands(program: Command): void {
 }
 
 function clientOf({ url }: Options): QuorateClient {
+  return new QuorateClient({ url, token: requireBootstrapToken(url) });
+}
+
+/** The token of the deployment at `url`. Throws if neither the environment nor this folder has one. */
+export function requireBootstrapToken(url: string): string {
   const token = deploymentTokenFor(url);
-  if (token !== undefined) return new QuorateClient({ url, token });
+  if (token !== undefined) return token;
   throw new CommandError(
-    `This command needs the bootstrap token of the deployment. Export BOOTSTRAP_TOKEN, or run this command in the folder of ${DEPLOYMENT_TOKEN_FILE} or .dev.vars.`,
+    `This command needs the bootstrap token of the deployment. Export BOOTSTRAP_TOKEN, or run this command in the folder of ${DEPLOYMENT_SECRETS} or .dev.vars.`,
     ExitStatus.DENIED,
   );
 }

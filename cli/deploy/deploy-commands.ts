@@ -1,6 +1,6 @@
 // `quorate deploy`: the gateway and each controller as Workers of their own on Cloudflare.
 
-import { existsSync, mkdirSync, rmSync } from "node:fs";
+import { mkdirSync, rmSync } from "node:fs";
 import type { Command } from "commander";
 import {
   reportIgnoredProperties,
@@ -8,9 +8,9 @@ import {
 } from "../../host/output/ignored-properties.ts";
 import { writePrivateFile } from "../../host/storage/secrets/private-files.ts";
 import {
-  DEPLOYMENT_TOKEN_FILE,
-  newSecret,
-  readSecretFile,
+  bootstrapTokenIn,
+  DEPLOYMENT_SECRETS,
+  ensureBootstrapToken,
   secretFromEnvironment,
 } from "../../host/storage/secrets/secret-sources.ts";
 import { QuorateClient } from "../../src/client/quorate-client.ts";
@@ -68,7 +68,7 @@ export function addDeployCommands(program: Command): void {
     .action(checkDeployment);
   add(
     "single",
-    `deploy everything as one Worker; its BOOTSTRAP_TOKEN is kept in ${DEPLOYMENT_TOKEN_FILE}`,
+    `deploy everything as one Worker; its BOOTSTRAP_TOKEN is kept in ${DEPLOYMENT_SECRETS}`,
   ).action(deploySingle);
   add(
     "init",
@@ -108,11 +108,9 @@ async function deploy(config: WorkerConfig, { dryRun = false }: DeployOptions): 
 async function deploySingle({ dryRun = false }: DeployOptions): Promise<void> {
   wranglerPath();
   const exported = secretFromEnvironment("BOOTSTRAP_TOKEN");
-  if (exported === undefined && !existsSync(DEPLOYMENT_TOKEN_FILE)) {
-    writePrivateFile(DEPLOYMENT_TOKEN_FILE, `${newSecret()}\n`);
-    report(`${DEPLOYMENT_TOKEN_FILE} has the new token that creates and deletes clusters.`);
-  }
-  const secrets = { BOOTSTRAP_TOKEN: exported ?? readSecretFile(DEPLOYMENT_TOKEN_FILE) };
+  if (exported === undefined && ensureBootstrapToken(DEPLOYMENT_SECRETS))
+    report(`${DEPLOYMENT_SECRETS} has the new token that creates and deletes clusters.`);
+  const secrets = { BOOTSTRAP_TOKEN: exported ?? bootstrapTokenIn(DEPLOYMENT_SECRETS) };
   const path = ".wrangler/secrets.json";
   mkdirSync(".wrangler", { recursive: true });
   writePrivateFile(path, JSON.stringify(secrets));

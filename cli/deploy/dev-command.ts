@@ -5,7 +5,7 @@ import { createInterface } from "node:readline";
 import type { Command } from "commander";
 import { LOOPBACK } from "../../host/network/ports.ts";
 import { withPrivateUmask } from "../../host/storage/secrets/private-files.ts";
-import { DEV_VARS, writeDevVars } from "../../host/storage/secrets/secret-sources.ts";
+import { DEV_VARS, ensureBootstrapToken } from "../../host/storage/secrets/secret-sources.ts";
 import { portOf } from "../command/arguments.ts";
 import { isJson } from "../command/output.ts";
 import { stopSignal } from "../command/stop-signal.ts";
@@ -22,7 +22,7 @@ export function addDevCommand(program: Command): void {
 
 function runWranglerDev({ httpPort }: { readonly httpPort: number }): void {
   const wrangler = wranglerPath();
-  const isNew = writeDevVars(DEV_VARS);
+  const isNew = ensureBootstrapToken(DEV_VARS);
   logMessage(
     `${DEV_VARS} ${isNew ? "has a new" : "keeps its"} bootstrap token. Only you can read the file.`,
   );

@@ -17,7 +17,7 @@ export const TASKS: Readonly<Record<string, readonly string[]>> = {
   "Control access": ["token", "acl"],
   "Maintain the quorum": ["voter", "snapshot", "backup", "restore", "recover"],
   "Migrate from and to Apache Kafka": ["migrate"],
-  "Run on Cloudflare": ["deploy", "cluster", "bridge", "dev"],
+  "Run on Cloudflare": ["deploy", "smoke-test", "cluster", "bridge", "dev"],
   Shell: ["completion"],
 };
 
@@ -117,6 +117,7 @@ quorate migrate revert controller.properties --execute
 quorate migrate import /var/lib/kafka/controller-1 --output controllers
 quorate migrate export metadata.backup --output controllers
 quorate deploy check
+quorate smoke-test --url https://quorate.example.workers.dev
 quorate deploy single
 quorate deploy init --dry-run
 quorate deploy gateway

@@ -29,35 +29,30 @@ export type Deployment = Awaited<ReturnType<typeof deploy>>;
 
 let script: Promise<string> | undefined;
 
-/** Resolves when the gateway listens on loopback. The cluster exists only if `folder` has one. */
-export async function deploy(options: DeploymentOptions) {
-  const { controllerCount, properties = {}, folder, inspectorPort } = options;
-  script ??= bundleWorker(ENTRY);
-  const bootstrapToken = newSecret();
-  const lines: { readonly event?: string; readonly controllerId?: number }[] = [];
-  const parkedIds = new Set<string>();
-  const onLine = ({ message }: { readonly message: string }): void => {
+/** The output of the Worker. */
+export class DeploymentLog {
+  readonly lines: {
+    readonly event?: string;
+    readonly controllerId?: number;
+    readonly [field: string]: unknown;
+  }[] = [];
+  readonly parkedIds = new Set<string>();
+
+  add(message: string): void {
     const line = message.startsWith("{") ? JSON.parse(message) : { event: "text", message };
-    lines.push(line);
-    if (line.event === "parked") parkedIds.add(`${line.cluster}/${line.controllerId}`);
-    if (line.event === "woken") parkedIds.delete(`${line.cluster}/${line.controllerId}`);
-  };
-  const miniflare = new Miniflare({
-    ...convertV4MiniflareOptions({
-      script: await script,
-      ...WORKER_OPTIONS,
-      bindings: {
-        BOOTSTRAP_TOKEN: bootstrapToken,
-        CONTROLLER_COUNT: String(controllerCount),
-        ...(options.controllerIds && { CONTROLLER_IDS: options.controllerIds }),
-        CONTROLLER_PROPERTIES: properties,
-      },
-      ...(inspectorPort !== undefined && { inspectorPort }),
-      handleStructuredLogs: onLine,
-    }),
-    ...(folder !== undefined && { resourcePersistencePath: folder }),
-  });
-  const { origin: url } = await miniflare.ready;
+    this.lines.push(line);
+    if (line.event === "parked") this.parkedIds.add(`${line.cluster}/${line.controllerId}`);
+    if (line.event === "woken") this.parkedIds.delete(`${line.cluster}/${line.controllerId}`);
+  }
+}
+
+/** What a test uses of a running deployment, on any runtime. */
+export function accessTo(
+  url: string,
+  bootstrapToken: string,
+  { lines, parkedIds }: DeploymentLog,
+  controllerCount: number,
+) {
   /** The client makes each request once. */
   const clientOf = (token?: string, cluster?: string) =>
     new QuorateClient({ url, cluster, token, maxTries: 1 });
@@ -74,11 +69,38 @@ export async function deploy(options: DeploymentOptions) {
       const { value } = await clientOf(bootstrapToken).cluster.create({ first_port: firstPort });
       return value.access_token ?? "";
     },
-    /** The number of controllers that have parked since the start of Miniflare, and were not woken. */
+    /** The number of controllers that have parked since the start of the runtime, and were not woken. */
     parkedCount: () => parkedIds.size,
     async untilParked(count = controllerCount): Promise<void> {
       while (parkedIds.size < count) await waitMs(POLL_MS);
     },
+  };
+}
+
+/** Resolves when the gateway listens on loopback. The cluster exists only if `folder` has one. */
+export async function deploy(options: DeploymentOptions) {
+  const { controllerCount, properties = {}, folder, inspectorPort } = options;
+  script ??= bundleWorker(ENTRY);
+  const bootstrapToken = newSecret();
+  const log = new DeploymentLog();
+  const miniflare = new Miniflare({
+    ...convertV4MiniflareOptions({
+      script: await script,
+      ...WORKER_OPTIONS,
+      bindings: {
+        BOOTSTRAP_TOKEN: bootstrapToken,
+        CONTROLLER_COUNT: String(controllerCount),
+        ...(options.controllerIds && { CONTROLLER_IDS: options.controllerIds }),
+        CONTROLLER_PROPERTIES: properties,
+      },
+      ...(inspectorPort !== undefined && { inspectorPort }),
+      handleStructuredLogs: ({ message }: { readonly message: string }) => log.add(message),
+    }),
+    ...(folder !== undefined && { resourcePersistencePath: folder }),
+  });
+  const { origin: url } = await miniflare.ready;
+  return {
+    ...accessTo(url, bootstrapToken, log, controllerCount),
     /** The usage since the previous call. */
     takeUsage: async () => (await (await fetch(url + USAGE_PATH)).json()) as Usage,
     /** Restarts the object of a controller, as the platform does when it moves or updates the object. */

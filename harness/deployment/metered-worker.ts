@@ -5,64 +5,18 @@ import worker, {
   ControllerObject as RealControllerObject,
   RegistryObject,
 } from "../../workers/index.ts";
-import { ABORT_PATH, NO_USAGE, USAGE_PATH, type Usage } from "./usage.ts";
+import { countStart, meterObjects, takeUsage } from "./meter.ts";
+import { ABORT_PATH, USAGE_PATH } from "./usage.ts";
 
 export { RegistryObject };
 
-let usage: Usage = { ...NO_USAGE };
-/** A cursor knows its rows only after they are read, so it is counted at the next statement. */
-let cursor: { readonly rowsRead: number; readonly rowsWritten: number } | null = null;
-let isStorageMetered = false;
 const objectNames = new Set<string>();
 
-/** Calls `count` after each call of these methods, on all instances. */
-function meter<T extends object>(
-  prototype: T,
-  names: readonly (keyof T)[],
-  count: (result: never, instance: T) => void,
-): void {
-  for (const name of names) {
-    const original = prototype[name] as (...args: unknown[]) => never;
-    prototype[name] = function (this: T, ...args: unknown[]) {
-      const result = original.apply(this, args);
-      count(result, this);
-      return result;
-    } as T[keyof T];
-  }
-}
-
-function counterOf(name: keyof Usage): () => void {
-  return () => {
-    usage[name] += 1;
-  };
-}
-
-function countCursor(next: typeof cursor): void {
-  usage.rowsRead += cursor?.rowsRead ?? 0;
-  usage.rowsWritten += cursor?.rowsWritten ?? 0;
-  cursor = next;
-}
-
-function meterStorage(storage: DurableObjectStorage): void {
-  const prototypeOf = <T>(instance: T): T => Object.getPrototypeOf(instance);
-  meter(prototypeOf(storage.sql), ["exec"], countCursor);
-  meter(prototypeOf(storage.kv), ["get"], counterOf("rowsRead"));
-  meter(prototypeOf(storage.kv), ["put", "delete"], counterOf("rowsWritten"));
-  meter(prototypeOf(storage), ["setAlarm", "deleteAlarm"], counterOf("rowsWritten"));
-}
-
-const { prototype } = RealControllerObject;
-meter(prototype, ["api", "reads", "fetch", "lifecycle", "addedIds"], counterOf("calls"));
-meter(prototype, ["alarm"], counterOf("alarms"));
-meter(WebSocket.prototype, ["accept"], (_, socket) =>
-  socket.addEventListener("message", counterOf("messages")),
-);
+meterObjects(RealControllerObject.prototype);
 
 export class ControllerObject extends RealControllerObject {
   constructor(ctx: DurableObjectState, env: Env) {
-    if (!isStorageMetered) meterStorage(ctx.storage);
-    isStorageMetered = true;
-    usage.starts += 1;
+    countStart(ctx.storage);
     objectNames.add(ctx.id.name ?? "");
     super(ctx, env);
   }
@@ -89,10 +43,6 @@ export default {
   fetch(request, env, ctx) {
     const { pathname, searchParams } = new URL(request.url);
     if (pathname === ABORT_PATH) return abortObject(env, searchParams.get("id"));
-    if (pathname !== USAGE_PATH) return worker.fetch(request, env, ctx);
-    countCursor(null);
-    const response = Response.json(usage);
-    usage = { ...NO_USAGE };
-    return response;
+    return pathname === USAGE_PATH ? Response.json(takeUsage()) : worker.fetch(request, env, ctx);
   },
 } satisfies ExportedHandler<Env>;

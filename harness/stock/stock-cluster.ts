@@ -11,8 +11,14 @@ import { randomKafkaId } from "../kafka/kafka-id.ts";
 import { makeTestFolder } from "../kafka/test-folder.ts";
 import { activeMember, type Member } from "../side/kafka-side.ts";
 import { PartitionImage } from "../side/partition-image.ts";
-import { startUnderMiniflare } from "./miniflare-quorum.ts";
-import { CONTROLLER_HOST, type Properties, type Quorum, type Route } from "./quorum.ts";
+import { startUnderMiniflare } from "./deployed-quorum.ts";
+import {
+  CONTROLLER_HOST,
+  type Properties,
+  type Quorum,
+  type QuorumOptions,
+  type Route,
+} from "./quorum.ts";
 import { startApache, startOnMachines } from "./tls-quorums.ts";
 
 const QUORUMS = { machines: startOnMachines, miniflare: startUnderMiniflare, apache: startApache };
@@ -25,7 +31,8 @@ const WATCHED = /^quorate_brokers_watched\S* (\d+)$/gm;
 export const TRAFFIC_TOPIC = "traffic";
 
 export interface StockClusterOptions {
-  readonly controllers: keyof typeof QUORUMS;
+  /** A host with three controllers, or a function that starts them. */
+  readonly controllers: keyof typeof QUORUMS | ((options: QuorumOptions) => Promise<Quorum>);
   /** At least three. Their ids begin at 11. */
   readonly brokers: readonly StockBrokerOptions[];
   /** The partitions of the topic. The group of the consumer adds the 50 of `__consumer_offsets`. */
@@ -68,7 +75,8 @@ export class StockCluster {
     const [oldest = ""] = brokers.map(({ version }) => version).sort();
     const release = oldest.replace(/\.\d+$/, "");
     const folder = this.#folder.path;
-    this.quorum = await QUORUMS[controllers]({ folder, release, properties: controllerProperties });
+    const startQuorum = typeof controllers === "string" ? QUORUMS[controllers] : controllers;
+    this.quorum = await startQuorum({ folder, release, properties: controllerProperties });
     this.image = new PartitionImage(this.quorum);
     await this.activeController();
     await Promise.all(brokers.map((broker) => this.addBroker(broker)));

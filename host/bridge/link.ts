@@ -3,6 +3,7 @@
 
 import type { IncomingMessage } from "node:http";
 import WebSocket from "ws";
+import { WAKE, WAKE_HEADER } from "../../workers/controller/hibernation.ts";
 import {
   ECHO_HEADER,
   VOTERS_CHANGED,
@@ -108,6 +109,7 @@ export class Link {
         "User-Agent": USER_AGENT,
         [ECHO_HEADER]: "true",
         [VOTERS_HEADER]: "true",
+        [WAKE_HEADER]: "true",
       },
     });
     this.#webSockets.add(webSocket);
@@ -140,6 +142,7 @@ export class Link {
     webSocket.on("message", (bytes: Buffer, isBinary) => {
       if (isBinary) return;
       if (String(bytes) === VOTERS_CHANGED) this.#onVotersStale();
+      else if (String(bytes) === WAKE) remote.local?.wakeController();
       else webSocket.send(String(bytes));
     });
     keepAlive(webSocket, {

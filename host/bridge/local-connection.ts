@@ -2,6 +2,7 @@
 
 import type { Socket } from "node:net";
 import type { WebSocket } from "ws";
+import { WAKE, WAKE_AFTER_MS } from "../../workers/controller/hibernation.ts";
 import { CLIENT_ENDED_CODE } from "../../workers/controller/websocket-connection.ts";
 import { RequestGate } from "./request-gate.ts";
 
@@ -17,6 +18,7 @@ export class LocalConnection {
   #remote: WebSocket | null = null;
   #sendFirst: (() => void) | null = null;
   #lastSentMs = 0;
+  #wakeTimer: NodeJS.Timeout | undefined;
   #hasEnded = false;
 
   /** `isClientGone` is called when the client has ended the connection, and resolves to false if it may have opened another. */
@@ -56,11 +58,21 @@ export class LocalConnection {
     this.#sendFirst = null;
   }
 
+  /** Sends the message for which a sleeping controller has asked, when the request has waited long enough. */
+  wakeController(): void {
+    clearTimeout(this.#wakeTimer);
+    const waitMs = Math.max(this.#lastSentMs + WAKE_AFTER_MS - performance.now(), 0);
+    this.#wakeTimer = setTimeout(() => {
+      if (this.isWaiting && !this.#hasEnded) this.#remote?.send(WAKE);
+    }, waitMs);
+  }
+
   #send(bytes: Uint8Array, onSent: () => void): void {
     if (this.#remote === null) {
       this.#sendFirst = () => this.#send(bytes, onSent);
       return;
     }
+    clearTimeout(this.#wakeTimer);
     this.#lastSentMs = performance.now();
     this.#remote.send(bytes, onSent);
     if (bytes.length >= LARGE_MESSAGE_BYTES) this.#remote.ping();

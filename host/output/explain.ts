@@ -60,7 +60,7 @@ function adviceFor(
       if (message.includes("not an access token"))
         return "The token of the deployment (BOOTSTRAP_TOKEN) is not valid inside a cluster. Pass an access token, such as the one from `quorate cluster create` or `quorate token first`, with --token-file or QUORATE_TOKEN.";
       if (/bootstrap.token|token of the deployment/i.test(message))
-        return "Check the variable BOOTSTRAP_TOKEN. If it is not set, the command reads the token from deployment.token or .dev.vars in this folder.";
+        return "Check the variable BOOTSTRAP_TOKEN. If it is not set, the command reads the token from deployment.env or .dev.vars in this folder.";
       return "Pass a valid access token with --token-file or QUORATE_TOKEN. Each cluster has its own.";
     case 403:
       if (errorCode === NOT_LOCAL_CLIENT) return null;

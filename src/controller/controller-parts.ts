@@ -149,7 +149,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
       guard,
       replica,
       faults,
-      heldBrokers: () => leadership.active?.heldBrokers ?? [],
+      heldBrokers: () => leadership.active?.brokers.heldBrokers ?? [],
     }),
     ownMembership: following ?? new OwnMembership(parts),
   };

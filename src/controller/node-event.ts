@@ -73,8 +73,8 @@ export type NodeEvent =
   /** A connection to this controller has opened. Precedes its responses. Without the event a peer counts as Quorate's. */
   | { kind: "peer-software"; id: number; software: PeerSoftware }
   | { kind: "api"; callId: number; request: GatewayCall }
-  /** The time of `nextDeadlineMs` has come. */
-  | { kind: "tick" }
+  /** The time of `nextDeadlineMs` has come. With `hasSlept` it is late because of `canSleep`, and precedes the other events. */
+  | { kind: "tick"; hasSlept?: true }
   /** The host is about to stop: if the controller leads, it hands over to another one. */
   | { kind: "resign" }
   /**
@@ -154,6 +154,8 @@ export interface ControllerNode {
   pendingCount(): number;
   /** The time of the next `tick`, in ms; Infinity for never. */
   nextDeadlineMs(): number;
+  /** Whether the next `tick` may wait for the next other event, for up to `MAX_SLEEP_MS`. Only a node that parks has this method. */
+  canSleep?(nowMs: number): boolean;
 }
 
 export interface NodeOptions {

@@ -6,8 +6,9 @@ import { expect, onTestFinished, test } from "vitest";
 import { buildBridge } from "../../tools/build/package.ts";
 import { ROUTES } from "../../workers/gateway/route-table.ts";
 import { runUntil, testFolder } from "../support/command.ts";
-import { examplesOf, GuideShell, replaced, stepsOf } from "./guide-shell.ts";
+import { examplesOf, GuideShell, replaced } from "./guide-shell.ts";
 import { startPrintedBroker } from "./printed-broker.ts";
+import { sendReadmeRequests } from "./readme-requests.ts";
 import { project, serve } from "./wrangler-project.ts";
 
 /** Requests every route without a token and with an invented one; returns the paths that succeed. */
@@ -38,14 +39,6 @@ async function scan(url: string): Promise<string[]> {
   };
   await Promise.all(routes.map(scanRoute));
   return [...served].sort();
-}
-
-async function sendReadmeRequests(cwd: string, port: string): Promise<void> {
-  const shell = new GuideShell(onTestFinished);
-  await shell.run(`cd ${cwd}`);
-  const steps = stepsOf("README.md", { 8787: port }).filter(({ command }) => command !== "");
-  expect(steps.filter(({ expected }) => expected !== undefined)).toHaveLength(4);
-  for (const step of steps) await shell.check(step);
 }
 
 /** Replaces what differs between runs: offsets, epochs, and the id of the active controller. */

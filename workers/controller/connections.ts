@@ -6,11 +6,14 @@ import { ConnectionLimit, ConnectionRank } from "../../src/limits/connection-lim
 import type { LimitName } from "../../src/limits/limit-counts.ts";
 import { CONNECTIONS } from "../../src/limits/limits.ts";
 import { type IsolateMemory, MemoryBudget } from "../../src/limits/memory-budget.ts";
+import type { WakeRequest } from "./hibernation.ts";
 
 /** An open connection over TCP or WebSocket. */
 export interface Connection {
   /** Bytes that are queued and not sent yet. */
   readonly unsentBytes: number;
+  /** Only for a hibernatable WebSocket. */
+  readonly wake?: WakeRequest | undefined;
   /** Queues bytes for the client; never blocks. */
   write(bytes: Uint8Array): void;
   /** Closes the connection after the queued bytes. */
@@ -142,6 +145,14 @@ export class Connections {
 
   announceVoters(): void {
     for (const { connection } of this.#entries.values()) connection.announceVoters?.();
+  }
+
+  /** Asks each waiting request to wake the controller. Returns false, and asks none, if some connection needs it awake. */
+  askForWakes(): boolean {
+    const wakes = Array.from(this.#entries.values(), ({ connection }) => connection.wake);
+    if (wakes.some((wake) => wake === undefined || wake.isSpent)) return false;
+    for (const wake of wakes) wake?.ask();
+    return true;
   }
 
   /** Writes to a connection; drops the bytes when it was removed. */

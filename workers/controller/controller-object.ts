@@ -6,9 +6,17 @@ import { createControllerNode } from "../../src/controller/controller-node.ts";
 import type { GatewayCall, GatewayReply, NodeFactory } from "../../src/controller/node-event.ts";
 import type { ClusterRecord, RecordRpc } from "../bindings/cluster-record.ts";
 import { isUpgrade } from "../bindings/controller-stub.ts";
-import type { ControllerRpc, Env, LifecycleRpc, Relay, RelayedCall } from "../bindings/env.ts";
+import {
+  type ControllerRpc,
+  canPark,
+  type Env,
+  type LifecycleRpc,
+  type Relay,
+  type RelayedCall,
+} from "../bindings/env.ts";
 import type { LifecycleReply, LifecycleRequest } from "../bindings/lifecycle.ts";
 import { type AddedControllersRpc, updateAddedIds } from "./added-controllers.ts";
+import { HibernatableSockets, WAKE_HEADER } from "./hibernation.ts";
 import { KAFKA_PATH, serveTcp, serveWebSocket } from "./kafka-socket.ts";
 import { ObjectLifecycle } from "./object-lifecycle.ts";
 import { objectEnv, storeRecord } from "./object-record.ts";
@@ -30,11 +38,13 @@ export class ControllerObject
   static readonly createNode: NodeFactory = createControllerNode;
 
   readonly #createNode: NodeFactory;
+  readonly #sockets: HibernatableSockets;
   #opened: ObjectLifecycle | null = null;
 
   constructor(ctx: DurableObjectState, env: Env) {
     super(ctx, env);
     this.#createNode = new.target.createNode;
+    this.#sockets = new HibernatableSockets(ctx);
   }
 
   /** Null while the object belongs to no active cluster. It then starts nothing and stores nothing. */
@@ -105,8 +115,24 @@ export class ControllerObject
       return new Response("expected a WebSocket upgrade", { status: 426 });
     const runtime = this.#lifecycle?.runtime ?? null;
     if (runtime === null) return new Response("the controller is deleted", { status: 410 });
-    if (pathname !== PEER_PATH) return serveWebSocket(request, runtime);
-    return servePeerLink((bytes, resolvers) => runtime.peerRequest(bytes, resolvers));
+    if (pathname === PEER_PATH)
+      return servePeerLink((bytes, resolvers) => runtime.peerRequest(bytes, resolvers));
+    // Other voters never sleep, and each message of a hibernatable socket is an invocation of its own.
+    const isSoleVoter = canPark(this.env) && runtime.view?.endpoints.length === 1;
+    const maySleep = isSoleVoter && request.headers.has(WAKE_HEADER);
+    return serveWebSocket(request, runtime, maySleep ? this.#sockets : null);
+  }
+
+  override webSocketMessage(socket: WebSocket, data: ArrayBuffer | string): void {
+    this.#sockets.listenerOf(socket)?.onMessage(data);
+  }
+
+  override webSocketClose(socket: WebSocket, code: number): void {
+    this.#sockets.listenerOf(socket)?.onClose(code);
+  }
+
+  override webSocketError(socket: WebSocket): void {
+    this.#sockets.listenerOf(socket)?.onClose();
   }
 
   /** Accepts a Kafka connection over TCP. */

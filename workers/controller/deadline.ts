@@ -8,6 +8,8 @@
 const ALARM_INTERVAL_MS = 10_000;
 /** Cloudflare bills each alarm as a request and a written row. There, peers and brokers start an object sooner anyway. */
 const BILLED_ALARM_INTERVAL_MS = 60_000;
+/** The alarm of a sleeping controller comes before the 10 s without an event after which the platform discards its memory. */
+const SLEEP_ALARM_INTERVAL_MS = 9000;
 /** The time in which an alarm that has started the object fires. */
 const DUE_ALARM_WAIT_MS = 1000;
 // A setTimeout beyond 2^31 ms fires at once.
@@ -26,6 +28,7 @@ export class Deadline {
   #stoppedTimers = 0;
   /** Infinity without an alarm. 0 until `#restoreAlarm` has looked: replacing an alarm that is about to fire would cancel it. */
   #alarmMs = 0;
+  #isAsleep = false;
 
   /** `now` is the clock to which deadlines refer. */
   constructor(
@@ -46,10 +49,15 @@ export class Deadline {
     return Math.min(this.#now(), this.#timerMs);
   }
 
-  /** Sets the deadline; Infinity clears it. */
-  set(deadlineMs: number, nowMs: number): void {
+  get isAsleep(): boolean {
+    return this.#isAsleep;
+  }
+
+  /** Sets the deadline; Infinity clears it. With `sleeps` no timer runs: only the alarm calls back, up to 9 s late. */
+  set(deadlineMs: number, nowMs: number, sleeps = false): void {
     this.#deadlineMs = deadlineMs;
-    if (deadlineMs === Number.POSITIVE_INFINITY) this.#stopTimer();
+    this.#isAsleep = sleeps;
+    if (sleeps || deadlineMs === Number.POSITIVE_INFINITY) this.#stopTimer();
     // A timer is not moved to a later deadline: firing early and checking is cheaper. One that is due is not restarted either,
     // or a stream of events would keep it from firing.
     else if (Math.ceil(Math.max(deadlineMs, nowMs)) < this.#timerMs) this.#startTimer(nowMs);
@@ -62,7 +70,7 @@ export class Deadline {
     void this.#storage.deleteAlarm();
   }
 
-  /** Calls back if the timer was lost, and sets the next alarm if there is a deadline. */
+  /** Calls back if no timer has done so, and sets the next alarm if there is a deadline. */
   onAlarm(): void {
     this.#alarmMs = Number.POSITIVE_INFINITY;
     if (this.#now() >= this.#deadlineMs) this.#onDue();
@@ -111,7 +119,8 @@ export class Deadline {
   }
 
   #keepAlarm(): void {
-    if (this.#deadlineMs !== Number.POSITIVE_INFINITY) this.#setAlarmWithin(this.#alarmIntervalMs);
+    if (this.#deadlineMs === Number.POSITIVE_INFINITY) return;
+    this.#setAlarmWithin(this.#isAsleep ? SLEEP_ALARM_INTERVAL_MS : this.#alarmIntervalMs);
   }
 
   /** `delayMs` is at least 1: the platform drops an alarm that is set for the time of the running one. */

@@ -10,6 +10,7 @@ import type { ConnectionSource } from "../../src/controller/kafka/kafka-connecti
 import { type ConnectionHeader, END_REPORT, readStreamHeader } from "../bindings/stream-header.ts";
 import { firstBuffer, nextBuffer } from "../transport/read-buffer.ts";
 import type { Connection } from "./connections.ts";
+import { type HibernatableSockets, type SocketListener, WAKE } from "./hibernation.ts";
 import { errorText } from "./log.ts";
 import { CLIENT_ENDED_CODE, WebSocketConnection } from "./websocket-connection.ts";
 
@@ -36,6 +37,8 @@ export interface ConnectionHandler {
   received(connectionId: number, bytes: Uint8Array): Promise<void>;
   /** See the event `disconnected`. */
   closed(connectionId: number, isEndedByClient?: boolean): void;
+  /** A bridge has sent the message that a sleeping controller has asked for. */
+  woken(): void;
 }
 
 /** Serves one TCP connection until it ends. */
@@ -85,39 +88,59 @@ export async function pipe(socket: Socket, controller: Socket): Promise<void> {
   await Promise.race([toClient, toController.then(() => toClient)]);
 }
 
-/** Accepts one WebSocket upgrade and serves it until it ends. */
-export function serveWebSocket(request: Request, handler: ConnectionHandler): Response {
+/** Accepts one WebSocket upgrade and serves it until it ends. With `hibernatable`, the client must answer `WAKE`. */
+export function serveWebSocket(
+  request: Request,
+  handler: ConnectionHandler,
+  hibernatable: HibernatableSockets | null,
+): Response {
   const { 0: client, 1: server } = new WebSocketPair();
   server.binaryType = "arraybuffer";
-  server.accept();
-  const connection = new WebSocketConnection(server, request.headers);
+  if (hibernatable === null) server.accept();
+  else hibernatable.accept(server);
+  const connection = new WebSocketConnection(server, request.headers, hibernatable !== null);
   const connectionId = handler.opened(connection, sourceOf(request.headers));
-  const onEnd = (): void => handler.closed(connectionId);
+  const listener = listenerOf(connection, handler, connectionId);
+  if (hibernatable === null) {
+    server.addEventListener("message", ({ data }) => listener.onMessage(data));
+    server.addEventListener("close", ({ code }) => listener.onClose(code));
+    server.addEventListener("error", () => listener.onClose());
+  } else hibernatable.listen(server, listener);
+  return new Response(null, { status: 101, webSocket: client });
+}
+
+function listenerOf(
+  connection: WebSocketConnection,
+  handler: ConnectionHandler,
+  connectionId: number,
+): SocketListener {
   const receive = (bytes: Uint8Array): void => {
     const { length } = bytes;
     const excess = connection.limits.onMessage(length);
     if (excess !== null) connection.abort(excess);
     else if (length === 0) connection.answerProbe();
-    else void handler.received(connectionId, bytes).then(() => connection.limits.onHandled(length));
+    else {
+      connection.wake?.onRequest();
+      void handler.received(connectionId, bytes).then(() => connection.limits.onHandled(length));
+    }
   };
   let lateMessages = 0;
-  server.addEventListener("message", ({ data }) => {
-    if (connection.isClosed) {
-      // The platform reads until the client closes its side too. Only an exception of a listener stops it.
-      if (++lateMessages > MAX_LATE_MESSAGES)
-        throw new Error("A client sends on a closed WebSocket");
-      return;
-    }
-    if (data instanceof ArrayBuffer) receive(new Uint8Array(data));
-    else if (!connection.confirm(String(data)))
-      connection.close("binary messages only", UNSUPPORTED_DATA);
-    if (connection.isClosed) onEnd();
-  });
-  server.addEventListener("close", ({ code }) =>
-    handler.closed(connectionId, code === CLIENT_ENDED_CODE),
-  );
-  server.addEventListener("error", onEnd);
-  return new Response(null, { status: 101, webSocket: client });
+  return {
+    onMessage(data) {
+      if (connection.isClosed) {
+        // The platform reads until the client closes its side too. Only an exception of a listener stops it.
+        if (++lateMessages > MAX_LATE_MESSAGES)
+          throw new Error("A client sends on a closed WebSocket");
+        return;
+      }
+      if (data instanceof ArrayBuffer) receive(new Uint8Array(data));
+      else if (data === WAKE && connection.wake?.onAnswer()) handler.woken();
+      else if (!connection.confirm(String(data)))
+        connection.close("binary messages only", UNSUPPORTED_DATA);
+      if (connection.isClosed) handler.closed(connectionId);
+    },
+    onClose: (code) => handler.closed(connectionId, code === CLIENT_ENDED_CODE),
+  };
 }
 
 /** Rejects if the connection ends within its header. */

@@ -16,6 +16,10 @@ export class PendingCalls {
   #nextId = 1;
   #closeReason: string | null = null;
 
+  get isEmpty(): boolean {
+    return this.#calls.size === 0;
+  }
+
   /** Throws when `count` more calls would exceed `maxPending`, and after `close`. */
   requireCapacity(count: number, maxPending: number, nowMs: number): void {
     if (this.#closeReason !== null) throw new Error(`Cannot handle call: ${this.#closeReason}`);

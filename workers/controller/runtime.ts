@@ -60,6 +60,8 @@ const MAX_PENDING_CALLS = 4096;
 const MAX_PENDING_API_CALLS = 2048;
 // Higher, so that changes that wait for a long one cannot keep out the heartbeats of brokers.
 const MAX_PENDING_WITH_HEARTBEATS = 3072;
+/** A nearer deadline gets a timer, which costs little: it is that of work in progress. */
+const MIN_SLEEP_MS = 5;
 /** Cloudflare's error for a chain of too many calls. It has no code. */
 const CALL_DEPTH_ERROR = /depth limit exceeded/i;
 
@@ -95,6 +97,8 @@ export class Runtime implements ConnectionHandler {
   #isHandling = false;
   /** `nextDeadlineMs` of the node after its last event. */
   #tickMs = 0;
+  /** `canSleep` of the node after its last event. */
+  #canSleep = false;
   /** Resolves when the queued bytes are handled; null while no connection waits for this. */
   #whenHandled: PromiseWithResolvers<void> | null = null;
   #isParked = false;
@@ -240,6 +244,10 @@ export class Runtime implements ConnectionHandler {
     this.#enqueue({ kind: "disconnected", connectionId, isEndedByClient });
   }
 
+  woken(): void {
+    this.#turn(this.#nowMs());
+  }
+
   #log(event: string, fields: Parameters<typeof logLine>[1]): void {
     logLine(event, { controllerId: this.#controllerId, ...fields, ...clusterField(this.#env) });
   }
@@ -265,7 +273,7 @@ export class Runtime implements ConnectionHandler {
 
   #onDue(): void {
     const nowMs = this.#nowMs();
-    if (nowMs >= this.#tickMs) this.#enqueue({ kind: "tick" }, nowMs);
+    if (nowMs >= this.#tickMs && !this.#deadline.isAsleep) this.#enqueue({ kind: "tick" }, nowMs);
     else this.#turn(nowMs);
   }
 
@@ -293,6 +301,9 @@ export class Runtime implements ConnectionHandler {
 
   #turn(nowMs: number): void {
     if (this.#isHandling || this.#isParked) return;
+    // Before the event that ends the sleep: a broker that returns first must not hide that all of them were silent.
+    if (this.#deadline.isAsleep && nowMs >= this.#tickMs)
+      this.#handleBatch([{ kind: "tick", hasSlept: true }], nowMs);
     if (this.#urgent.length > 0) this.#handleUrgent(nowMs);
     this.#handleQueued(nowMs);
     if (!this.#isParked) this.#setDeadline(nowMs);
@@ -301,7 +312,9 @@ export class Runtime implements ConnectionHandler {
   /** The queue is handled after its maximum wait, even if no further event arrives. */
   #setDeadline(nowMs: number): void {
     const batchMs = this.#queue.length === 0 ? this.#tickMs : this.#batching.dueMs(this.#load());
-    this.#deadline.set(Math.min(this.#tickMs, batchMs), nowMs);
+    const isIdle = this.#canSleep && this.#queue.length === 0 && this.#calls.isEmpty;
+    const sleeps = isIdle && this.#tickMs - nowMs > MIN_SLEEP_MS && this.#connections.askForWakes();
+    this.#deadline.set(Math.min(this.#tickMs, batchMs), nowMs, sleeps);
   }
 
   #load(): Load {
@@ -336,6 +349,7 @@ export class Runtime implements ConnectionHandler {
       for (const effect of effects) if (effect.kind !== "log") this.#perform(effect, nowMs);
       this.#connections.settle();
       this.#tickMs = this.#node.nextDeadlineMs();
+      this.#canSleep = this.#tickMs > nowMs && this.#node.canSleep?.(nowMs) === true;
     } catch (error) {
       this.#abort(error);
     }

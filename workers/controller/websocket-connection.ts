@@ -5,6 +5,7 @@
 import { UNCOUNTED_BYTES } from "../../src/limits/buffer-limit.ts";
 import { PREFIX_BYTES } from "../../src/protocol/frame-splitter.ts";
 import type { Connection } from "./connections.ts";
+import { WakeRequest } from "./hibernation.ts";
 import { MessageLimits } from "./message-limits.ts";
 
 /** A client sends this header, with any value, if it echoes text messages. Other clients get none, and confirm nothing. */
@@ -23,6 +24,7 @@ const POLICY_VIOLATION = 1008;
 
 export class WebSocketConnection implements Connection {
   readonly limits = new MessageLimits();
+  readonly wake: WakeRequest | undefined;
   readonly #socket: WebSocket;
   readonly #canEcho: boolean;
   readonly #followsVoters: boolean;
@@ -32,7 +34,8 @@ export class WebSocketConnection implements Connection {
   #unsentBytes = 0;
   #isClosed = false;
 
-  constructor(socket: WebSocket, headers: Headers) {
+  constructor(socket: WebSocket, headers: Headers, isHibernatable = false) {
+    this.wake = isHibernatable ? new WakeRequest((text) => this.#send(text)) : undefined;
     this.#socket = socket;
     this.#canEcho = headers.has(ECHO_HEADER);
     this.#followsVoters = headers.has(VOTERS_HEADER);
@@ -50,6 +53,7 @@ export class WebSocketConnection implements Connection {
   write(bytes: Uint8Array): void {
     for (let at = 0; at + PREFIX_BYTES <= bytes.length; at += frameBytesAt(bytes, at))
       this.limits.onResponse();
+    this.wake?.onResponse();
     this.#send(bytes);
     this.#unsentBytes += bytes.length;
     this.#bytesWithoutReceipt += bytes.length;

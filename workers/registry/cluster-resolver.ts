@@ -53,8 +53,11 @@ export class ClusterResolver {
     this.#timers = timers;
   }
 
-  /** Throws 503 if this isolate does not know the name, and neither the registry nor its copy can tell. */
-  async resolve(name: string): Promise<Env> {
+  /**
+   * With `confirms`, asks the registry even for a fresh entry, as far as the rate allows. Throws 503 if this isolate does not know the
+   * name, and neither the registry nor its copy can tell.
+   */
+  async resolve(name: string, confirms = false): Promise<Env> {
     const known = this.#entries.get(name);
     if (known === undefined) {
       return this.#find(name).catch(() => {
@@ -63,7 +66,7 @@ export class ClusterResolver {
     }
     const nowMs = this.#timers.nowMs();
     const isFresh = !known.env.CLUSTER?.isStale && Math.abs(nowMs - known.checkedMs) < FRESH_MS;
-    if (isFresh || this.#rate.take(name, nowMs) > 0) return known.env;
+    if ((isFresh && !confirms) || this.#rate.take(name, nowMs) > 0) return known.env;
     known.checkedMs = nowMs;
     return this.#lookUp(name).catch(() => known.env);
   }

@@ -114,7 +114,12 @@ export class DemoBroker {
     // With the same ids after a restart of the demo, the controller does not assume that data was lost.
     const id = Buffer.from(`demo-${brokerId}`.padEnd(16)).toString("base64url");
     const listeners = [
-      { name: "PLAINTEXT", host: LOOPBACK, port: 19_000 + brokerId, securityProtocol: 0 },
+      {
+        name: "PLAINTEXT",
+        host: LOOPBACK,
+        port: 19_000 + (brokerId % 10_000),
+        securityProtocol: 0,
+      },
     ];
     const request = {
       brokerId,

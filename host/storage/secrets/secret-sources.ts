@@ -10,8 +10,8 @@ import { writePrivateFile } from "./private-files.ts";
 
 /** The file from which `wrangler dev` reads the secrets of the Worker. */
 export const DEV_VARS = ".dev.vars";
-/** The file in which `quorate deploy single` keeps the token of the deployment. */
-export const DEPLOYMENT_TOKEN_FILE = "deployment.token";
+/** The file for `wrangler deploy --secrets-file`, with the token of the deployment. It has the format of `.dev.vars`. */
+export const DEPLOYMENT_SECRETS = "deployment.env";
 export const DELEGATION_SECRET_PROPERTY = "delegation.token.secret.key";
 
 const SECRET_BYTES = 32;
@@ -46,7 +46,7 @@ export function secretFromEnvironment(name: string): string | undefined {
   return path ? readSecretFile(path) : process.env[name] || undefined;
 }
 
-/** The bootstrap token in a `.dev.vars` file, if there is one. */
+/** The bootstrap token in a file of secrets, if there is one. */
 export function bootstrapTokenIn(path: string): string | undefined {
   return parseEnv(readIfPresent(path)).BOOTSTRAP_TOKEN || undefined;
 }
@@ -55,12 +55,11 @@ export function bootstrapTokenIn(path: string): string | undefined {
 export function deploymentTokenFor(url: string): string | undefined {
   const exported = secretFromEnvironment("BOOTSTRAP_TOKEN");
   if (exported !== undefined) return exported;
-  if (isLoopbackName(new URL(url).hostname)) return bootstrapTokenIn(DEV_VARS);
-  return existsSync(DEPLOYMENT_TOKEN_FILE) ? readSecretFile(DEPLOYMENT_TOKEN_FILE) : undefined;
+  return bootstrapTokenIn(isLoopbackName(new URL(url).hostname) ? DEV_VARS : DEPLOYMENT_SECRETS);
 }
 
-/** Makes a `.dev.vars` file private, and adds a bootstrap token unless it has one. Returns whether it added one. */
-export function writeDevVars(path: string): boolean {
+/** Makes a file of secrets private, and adds a bootstrap token unless it has one. Returns whether it added one. */
+export function ensureBootstrapToken(path: string): boolean {
   const isNew = bootstrapTokenIn(path) === undefined;
   const lines = [readIfPresent(path).trimEnd(), isNew ? `BOOTSTRAP_TOKEN=${newSecret()}` : ""];
   writePrivateFile(path, `${lines.join("\n").trim()}\n`);

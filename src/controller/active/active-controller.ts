@@ -8,7 +8,6 @@ import type { Steps } from "../../base/steps.ts";
 import { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
 import { FailureDetector } from "../../state/brokers/failure-detector.ts";
 import { isMaintenanceChanging } from "../../state/brokers/maintenance-progress.ts";
-import type { BrokerState } from "../../state/model/metadata-view.ts";
 import { MutationQuotas } from "../../state/quotas/mutation-quota.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
 import { missingRegistrationRecords } from "../membership/own-registration.ts";
@@ -42,9 +41,9 @@ export class ActiveController {
   readonly pipeline: CommitPipeline;
   readonly scope: DecisionScope;
   readonly transfer: LeadershipTransfer;
+  readonly brokers: BrokerMonitor;
   readonly #parts: ActiveParts;
   readonly #sinceMs: number;
-  readonly #brokers: BrokerMonitor;
   readonly #tasks: PeriodicTasks;
   readonly #executor: OperationExecutor;
 
@@ -65,7 +64,7 @@ export class ActiveController {
     const own = { sessions, detector, mutationQuotas, pipeline, voters: () => replica.voters() };
     this.scope = { settings, metadata, clock, prng, budget, apachePeers, ...own };
     this.transfer = new LeadershipTransfer(parts);
-    this.#brokers = new BrokerMonitor(this.scope, nowMs);
+    this.brokers = new BrokerMonitor(this.scope, nowMs);
     this.#executor = new OperationExecutor(parts, this.scope);
     this.#tasks = new PeriodicTasks(controllerTasks(this.scope), nowMs);
   }
@@ -97,11 +96,6 @@ export class ActiveController {
     return nowMs - this.#sinceMs < NEW_MS;
   }
 
-  /** The brokers that stay unfenced beyond their sessions, because all have fallen silent together. */
-  get heldBrokers(): readonly BrokerState[] {
-    return this.#brokers.heldBrokers;
-  }
-
   /** Removes what has expired at the next deadline, instead of after the intervals of these tasks. */
   expireSoon(nowMs: number): void {
     this.#tasks.expireSoon(nowMs);
@@ -123,7 +117,7 @@ export class ActiveController {
       const run = (startedMs: number) => (this.pipeline.isOpen ? void step(startedMs) : undefined);
       this.#parts.scheduler.enqueue({ lane: "background", run });
     };
-    this.#brokers.queueDue(nowMs, queue);
+    this.brokers.queueDue(nowMs, queue);
     this.#tasks.queueDue(nowMs, queue, (step) => this.pipeline.append(step));
     this.#executor.onDeadline(nowMs);
   }
@@ -131,7 +125,7 @@ export class ActiveController {
   nextDeadlineMs(): number {
     return Math.min(
       this.pipeline.nextDeadlineMs(),
-      this.#brokers.nextDeadlineMs(),
+      this.brokers.nextDeadlineMs(),
       this.#tasks.nextDeadlineMs(),
       this.#executor.nextDeadlineMs(),
       this.transfer.nextDeadlineMs(),

@@ -13,6 +13,7 @@ import {
   decideNextDeparture,
 } from "../../state/brokers/decide-broker-departure.ts";
 import { mayBeImbalanced } from "../../state/brokers/decide-leader-balance.ts";
+import { MAX_SLEEP_MS } from "../../state/brokers/failure-detector.ts";
 import type { BrokerDecision } from "../../state/brokers/session-change.ts";
 import type { Decision } from "../../state/model/decision.ts";
 import {
@@ -39,7 +40,7 @@ export class BrokerMonitor {
   #lastRunningMs = 0;
   /** The process was paused since the last check. */
   #wasPaused = false;
-  /** The brokers that were held at the last check. */
+  /** The brokers that stayed unfenced beyond their sessions at the last check, because all have fallen silent together. */
   heldBrokers: readonly BrokerState[] = [];
 
   /** Gives every unfenced broker a full session. */
@@ -57,6 +58,16 @@ export class BrokerMonitor {
     if (this.#isQueued) return Number.POSITIVE_INFINITY;
     if (this.#sessions.hasUnfinishedWork) return 0;
     return Math.min(this.#nextCheckMs, this.#scope.detector.nextDeadlineMs());
+  }
+
+  /** See `FailureDetector.canSleep`. */
+  canSleep(nowMs: number): boolean {
+    return this.#scope.detector.canSleep(this.#scope.metadata.view(), nowMs);
+  }
+
+  /** Unlike a pause, a sleep has missed no heartbeat, so the sessions continue. Only a pause can delay its end beyond the limit. */
+  onSleepEnd(nowMs: number): void {
+    if (nowMs - this.#nextCheckMs <= MAX_SLEEP_MS) this.#lastRunningMs = nowMs;
   }
 
   /** Passes the next step to `queue` if it is due. */

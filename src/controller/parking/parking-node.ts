@@ -100,6 +100,12 @@ export class ParkingNode implements OpenNode {
     return Math.min(this.#node.nextDeadlineMs(), this.#nextAttemptMs());
   }
 
+  canSleep(nowMs: number): boolean {
+    const { parts } = this;
+    if (parts === null || this.#stopped !== null || parts.replica.voters().length > 1) return false;
+    return parts.leadership.active?.brokers.canSleep(nowMs) === true;
+  }
+
   handle(
     events: readonly NodeEvent[],
     nowMs: number,
@@ -110,7 +116,7 @@ export class ParkingNode implements OpenNode {
     for (const event of events) (this.#isOwn(event) ? own : others).push(event);
     if (this.#stopped !== null) for (const event of others) this.#refuse(event);
     else if (others.length > 0) {
-      for (const event of others) this.#idleness.observe(event, this.parts, nowMs);
+      for (const event of others) this.#observe(event, nowMs);
       this.#effects = this.#node.handle(others, nowMs, sendBeforeWrite);
     }
     // After the others, so that a decision to park knows of all activity in the batch.
@@ -119,6 +125,12 @@ export class ParkingNode implements OpenNode {
     const effects = this.#effects;
     this.#effects = [];
     return effects;
+  }
+
+  #observe(event: NodeEvent, nowMs: number): void {
+    this.#idleness.observe(event, this.parts, nowMs);
+    if (event.kind === "tick" && event.hasSlept)
+      this.parts?.leadership.active?.brokers.onSleepEnd(nowMs);
   }
 
   #isOwn(event: NodeEvent): boolean {

@@ -39,6 +39,10 @@ const RECONNECT_ROUND_TRIPS = 8;
 const MISTAKE_MEMORY_MS = 600_000;
 /** How long the other brokers are held after the first one has returned. */
 const RETURN_WAIT_MS = 30_000;
+/** The longest time for which a sleeping controller does not check the sessions. */
+export const MAX_SLEEP_MS = 10_000;
+/** With more brokers, the messages that wake a controller cost about as much as its sleep saves. */
+const MAX_SLEEP_BROKERS = 20;
 const NEVER = Number.NEGATIVE_INFINITY;
 
 export class FailureDetector {
@@ -115,6 +119,18 @@ export class FailureDetector {
     const isWatched = (broker: BrokerState): boolean =>
       this.contacts.isSteadilyConnected(broker.brokerId, nowMs) && !this.#isFlapping(broker, nowMs);
     return unfenced.filter(isWatched).length;
+  }
+
+  /**
+   * Whether the next check can wait for a message of a broker. That needs brokers that all fetch steadily. If some of them fail,
+   * the others keep the checks going. If all fail together, the hold outlasts the sleep, so no fencing is late.
+   */
+  canSleep(view: MetadataView, nowMs: number): boolean {
+    if (this.#config.brokerSilenceHoldMs < MAX_SLEEP_MS || this.#suspicions.size > 0) return false;
+    const unfenced = unfencedBrokers(view);
+    const isHealthy = (broker: BrokerState): boolean =>
+      this.contacts.isSteadilyConnected(broker.brokerId, nowMs) && !this.#isOverdue(broker, nowMs);
+    return unfenced.length > 0 && unfenced.length <= MAX_SLEEP_BROKERS && unfenced.every(isHealthy);
   }
 
   /** Begins or continues a hold if no unfenced broker was heard for half a session. To be called before each check of the sessions. */

@@ -13,7 +13,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { accessTokenOf } from "../../../cli/command/access-token.ts";
 import { runningProcesses } from "../../../host/storage/data/running-processes.ts";
-import { writeDevVars } from "../../../host/storage/secrets/secret-sources.ts";
+import { ensureBootstrapToken } from "../../../host/storage/secrets/secret-sources.ts";
 import { quorate, ROOT, runUntil, startArguments, testFolder } from "../../support/command.ts";
 
 const BOOTSTRAP = "a-bootstrap-token-of-more-than-32-characters";
@@ -88,10 +88,10 @@ test("writing the bootstrap token makes .dev.vars private, and keeps its other v
   const cwd = testFolder();
   const path = join(cwd, ".dev.vars");
   writeFileSync(path, "OTHER=1", { mode: 0o644 });
-  writeDevVars(path);
+  ensureBootstrapToken(path);
   const first = readFileSync(path, "utf8");
   expect(first).toMatch(/^OTHER=1\nBOOTSTRAP_TOKEN=[\w-]{43}\n$/);
-  writeDevVars(path);
+  ensureBootstrapToken(path);
   expect([readFileSync(path, "utf8"), lstatSync(path).mode & 0o777]).toEqual([first, 0o600]);
 });
 

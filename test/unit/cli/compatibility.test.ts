@@ -1,7 +1,14 @@
-/** The local hosts run the Worker with the settings of a deployment. */
+/** The local hosts and the separate Workers have the settings of wrangler.toml. */
 
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
+import { experimental_readRawConfig as readConfig } from "wrangler";
+import {
+  controllerWorkerConfig,
+  gatewayConfig,
+  type WorkerConfig,
+} from "../../../cli/deploy/worker-configs.ts";
 import { COMPATIBILITY } from "../../../host/workerd/process-config.ts";
 
 test("the local hosts use the compatibility date and flags of wrangler.toml", () => {
@@ -12,4 +19,12 @@ test("the local hosts use the compatibility date and flags of wrangler.toml", ()
     compatibilityDate: setting("compatibility_date"),
     compatibilityFlags: setting("compatibility_flags"),
   });
+});
+
+test("a deployment replaces the code of running objects at once, in both layouts", () => {
+  const { rawConfig } = readConfig({ config: join(import.meta.dirname, "../../../wrangler.toml") });
+  const single = rawConfig as WorkerConfig;
+  const immediate = { durable_objects: { code_update_strategy: { mode: "immediate" } } };
+  for (const config of [single, gatewayConfig(single), controllerWorkerConfig(single, 1)])
+    expect(config).toMatchObject(immediate);
 });

@@ -8,7 +8,7 @@ import { faultSentence, faultsOfMetrics } from "../../../src/client/sentences/fa
 import { readProgress } from "../../../workers/gateway/backup/restore-cluster.ts";
 import { realTimers } from "../../../workers/gateway/http/timers.ts";
 import { fetchFrom } from "../controller/kafka/requests.ts";
-import { LiveGateway } from "../gateway/live-gateway.ts";
+import { LiveGateway, WITH_AUTHORIZER } from "../gateway/live-gateway.ts";
 import { liveClient } from "./live-client.ts";
 
 const LOST = { name: "storage-lost", detail: "database: the file is unusable" };
@@ -201,4 +201,49 @@ test("the status without a leader names why a voter is no candidate, until that 
   ]);
   gateway.cluster.run(6000);
   expect(await reasons()).toEqual([]);
+});
+
+/** Adds the time of the timers, as the host of a controller does. */
+function reportTimers(gateway: LiveGateway, timersMsOf: (id: number) => number): void {
+  gateway.intercept = (call, _, id) => Object.assign(call(), { timersMs: timersMsOf(id) });
+}
+
+test("stopped timers degrade the quorum in a follower, and make it unavailable in the leader", async () => {
+  const gateway = LiveGateway.formatted();
+  const { leader, first, status } = connect(gateway);
+  const stoppedMs = gateway.cluster.nowMs - 60_000;
+  const detail = `no timer has fired since ${new Date(stoppedMs).toISOString()}`;
+  const sentenceOf = (controllerId: number) =>
+    faultSentence({ controllerId, name: "timers-stopped", detail });
+  reportTimers(gateway, (id) => (id === first ? stoppedMs : gateway.cluster.nowMs));
+  expect(await status()).toEqual(["degraded", sentenceOf(first)]);
+  reportTimers(gateway, (id) => (id === leader ? stoppedMs : gateway.cluster.nowMs));
+  expect(await status()).toEqual([
+    "unavailable",
+    `The timers of controller ${leader} have stopped, so no dead broker is fenced. Restart it.`,
+    sentenceOf(leader),
+  ]);
+  const events = gateway.lines.filter(({ controllerId }) => controllerId === first);
+  expect(events.map(({ event }) => event)).toEqual(["timers-stopped", "fault-cleared"]);
+});
+
+test("timers that run on a wrong clock have not stopped", async () => {
+  const gateway = LiveGateway.formatted();
+  const { status } = connect(gateway);
+  reportTimers(gateway, () => gateway.cluster.nowMs - 60_000);
+  expect(await status()).toEqual(["healthy"]);
+});
+
+test("the diagnostics report no authorizer while one controller still runs without it", async () => {
+  const gateway = LiveGateway.formatted(undefined, { properties: WITH_AUTHORIZER });
+  const { client, first } = connect(gateway);
+  const hasAuthorizer = async () => (await client.quorum.diagnostics()).value.has_authorizer;
+  expect(await hasAuthorizer()).toBe(true);
+  gateway.intercept = (call, _, id) => {
+    const reply = call();
+    if (reply.kind !== "status" || id !== first) return reply;
+    const protection = { hasAuthorizer: false, requiresToken: false };
+    return { ...reply, status: { ...reply.status, protection } };
+  };
+  expect(await hasAuthorizer()).toBe(false);
 });

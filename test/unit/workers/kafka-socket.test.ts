@@ -3,7 +3,11 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { serveTcp } from "../../../workers/controller/kafka-socket.ts";
 
-const IGNORING = { received: async () => undefined, closed: () => undefined };
+const IGNORING = {
+  received: async () => undefined,
+  closed: () => undefined,
+  woken: () => undefined,
+};
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -1,22 +1,31 @@
-/** Three controllers under Miniflare. Each broker reaches them through its own bridge and its own internet link. */
+/** Controllers in a deployment of the Worker. Each broker reaches them through its own bridge and its own internet link. */
 
 import { freePorts, LOOPBACK } from "../../host/network/ports.ts";
-import { deploy } from "../deployment/deployment.ts";
+import { type Deployment, deploy } from "../deployment/deployment.ts";
 import { Link } from "../network/link.ts";
+import type { Platform } from "../production/platform.ts";
 import { BridgeProcess } from "./bridge-process.ts";
 import { CONTROLLER_HOST, CONTROLLER_IDS, type Quorum, type QuorumOptions } from "./quorum.ts";
 
 const ROUND_TRIP_MS = 40;
 
-/** Killing a member aborts its Durable Object, which the next call starts again. */
 export async function startUnderMiniflare({
   folder,
   release,
   properties,
 }: QuorumOptions): Promise<Quorum> {
-  const deployment = await deploy({ controllerCount: CONTROLLER_IDS.length, properties, folder });
+  const controllerCount = CONTROLLER_IDS.length;
+  return quorumIn(await deploy({ controllerCount, properties, folder }), release, controllerCount);
+}
+
+/** Creates the cluster, whose `close` also ends the deployment. Killing a member aborts its Durable Object, which the next call starts again. */
+export async function quorumIn(
+  deployment: Deployment | Platform,
+  release: string,
+  controllerCount: number,
+): Promise<Quorum> {
   const { url, lines } = deployment;
-  const ports = await freePorts(CONTROLLER_IDS.length);
+  const ports = await freePorts(controllerCount);
   const controllers = ports.map((port, index) => ({ id: index + 1, host: CONTROLLER_HOST, port }));
   const { value: created } = await deployment.owner.cluster.create({ controllers, release });
   const token = created.access_token ?? "";

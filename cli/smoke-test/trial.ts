@@ -1,0 +1,225 @@
+// The temporary cluster of `quorate smoke-test` and its two simulated brokers. Each public method is one step, and throws if the
+// deployment does not do what it expects.
+
+import { randomBytes } from "node:crypto";
+import { setTimeout as wait } from "node:timers/promises";
+import { type Bridge, startBridge } from "../../host/bridge/bridge.ts";
+import { DemoBroker } from "../../host/local/demo/demo-broker.ts";
+import { freePorts } from "../../host/network/ports.ts";
+import { explain } from "../../host/output/explain.ts";
+import {
+  type CreateClusterRequest,
+  QuorateClient,
+  QuorateError,
+} from "../../src/client/quorate-client.ts";
+
+export interface TrialOptions {
+  readonly url: string;
+  /** The token of the deployment. */
+  readonly token: string;
+  readonly size: CreateClusterRequest["size"];
+}
+
+/** Ends a cluster whose command was killed. */
+const LIFETIME_SECONDS = 900;
+const PROPERTIES = {
+  // Kafka's default, in place of the deployment's own value, so that the test takes the same time everywhere.
+  "broker.session.timeout.ms": "9000",
+  // The simulated broker reconnects more slowly than a real one, and must not be mistaken for crashed.
+  "quorate.broker.disconnect.grace.ms": "0",
+};
+/** Longer than a session, and than the check of the stored data that follows each start. */
+const KEEP_MS = 15_000;
+const TIMEOUT_MS = 30_000;
+const POLL_MS = 250;
+const HEARTBEAT_INTERVAL_MS = 1000;
+const HTTP_BROKER_ID = 1_000_001;
+const BRIDGED_BROKER_ID = 1_000_002;
+/** Enough metadata that the controllers need several events to check it after their restart. */
+const TOPICS = { count: 10, partitions: 100 };
+
+export class Trial {
+  readonly name = `smoke-test-${randomBytes(6).toString("hex")}`;
+  /** False while it is certain that the cluster does not exist. */
+  mayExist = false;
+  readonly #options: TrialOptions;
+  readonly #owner: QuorateClient;
+  readonly #httpBroker = new AbortController();
+  readonly #bridgedBroker = new AbortController();
+  #client: QuorateClient;
+  #bridge: Bridge | undefined;
+  /** The last problem of the bridge or of a heartbeat. It explains a step that times out. */
+  #brokerProblem = "";
+
+  constructor(options: TrialOptions) {
+    this.#options = options;
+    this.#owner = new QuorateClient({ url: options.url, token: options.token });
+    this.#client = this.#clientOf(undefined);
+  }
+
+  async createCluster(): Promise<void> {
+    // Without a registry, as under `quorate start`, the creation would concern the only cluster.
+    await this.#owner.registry.list({ pageSize: 1 }).first();
+    const { name } = this;
+    const settings = { size: this.#options.size, properties: PROPERTIES };
+    this.mayExist = true;
+    const { value } = await this.#owner.cluster.create({
+      name,
+      expires_in_seconds: LIFETIME_SECONDS,
+      ...settings,
+    });
+    this.#client = this.#clientOf(value.access_token);
+  }
+
+  async findCluster(): Promise<void> {
+    for (let count = 0; count < 3; count++) await this.#client.quorum.get();
+  }
+
+  async startHttpBroker(): Promise<void> {
+    const { brokers } = this.#client;
+    const listeners = [{ name: "PLAINTEXT", host: "localhost", port: 9092 }];
+    const { value } = await brokers.register({ broker_id: HTTP_BROKER_ID, listeners });
+    const body = { broker_epoch: value.broker_epoch, current_metadata_offset: value.broker_epoch };
+    const { signal } = this.#httpBroker;
+    const sendHeartbeat = () =>
+      brokers.heartbeat(HTTP_BROKER_ID, body, { signal }).catch((error: unknown) => {
+        if (!signal.aborted) this.#brokerProblem = explain(error);
+      });
+    const timer = setInterval(sendHeartbeat, HEARTBEAT_INTERVAL_MS);
+    signal.addEventListener("abort", () => clearInterval(timer));
+    await sendHeartbeat();
+    await this.#until("The broker is still fenced", () => this.#isUnfenced(HTTP_BROKER_ID));
+  }
+
+  async startBridgedBroker(): Promise<void> {
+    const { value: quorum } = await this.#client.quorum.get();
+    const { value } = await this.#client.accessTokens.create({ principal: "Broker:bridge" });
+    // Not the ports of the cluster, which the bridge of a real one may have.
+    const controllerPorts = await freePorts(quorum.voters.length);
+    this.#bridge = await startBridge({
+      url: `${this.#options.url.replace(/\/+$/, "")}/clusters/${this.name}`,
+      token: value.access_token,
+      ports: new Map(quorum.voters.map((one, at) => [one.replica_id, controllerPorts[at] ?? 0])),
+      print: (line) => {
+        this.#brokerProblem = `The bridge reports: ${line}`;
+      },
+    });
+    const identity = { brokerId: BRIDGED_BROKER_ID, rack: "a", clusterId: quorum.cluster_id };
+    const broker = new DemoBroker({ ...identity, controllerPorts, isSilent: () => false });
+    void broker.run(this.#bridgedBroker.signal);
+    await this.#until("The broker has not joined", async () => broker.isActive);
+  }
+
+  async createTopics(): Promise<void> {
+    for (let index = 0; index < TOPICS.count; index++)
+      await this.#createTopic(`topic-${index}`, TOPICS.partitions);
+  }
+
+  async changeConditionally(): Promise<void> {
+    const { topics } = this.#client;
+    const { etag } = await topics.get("topic-0");
+    if (etag === null) throw new Error("The response has no ETag.");
+    const grow = (added: number) =>
+      topics.addPartitions(
+        "topic-0",
+        { partitions_count: TOPICS.partitions + added },
+        { ifMatch: etag },
+      );
+    await grow(1);
+    if (await succeedsUnless(412, grow(2))) throw new Error("An outdated ETag was accepted.");
+  }
+
+  async followFeed(): Promise<void> {
+    const signal = AbortSignal.timeout(TIMEOUT_MS);
+    const from = await this.#createTopic("before", 1);
+    // The second topic is created while the feed is open, so its record shows that the response is not buffered.
+    for await (const record of this.#client.log.feed({ from: Math.max(from - 10, 0), signal })) {
+      if (record.type !== "TOPIC_RECORD") continue;
+      if (record.data.name === "before") await this.#createTopic("live", 1);
+      if (record.data.name === "live") return;
+    }
+    throw new Error(`The feed has not delivered a new topic within ${TIMEOUT_MS / 1000} s.`);
+  }
+
+  async restartControllers(): Promise<void> {
+    const readEpoch = async () => (await this.#client.quorum.get()).value.leader_epoch;
+    const before = await readEpoch();
+    // Any change of the properties restarts the controllers of this cluster, and no others.
+    const properties = { ...PROPERTIES, "num.partitions": "2" };
+    await this.#owner.registry.update(this.name, { properties });
+    await this.#until("No new leader is elected", async () => (await readEpoch()) > before);
+    await this.#createTopic("restarted", 1);
+  }
+
+  async keepBrokers(): Promise<void> {
+    for (const endMs = performance.now() + KEEP_MS; performance.now() < endMs; ) {
+      await wait(4 * POLL_MS);
+      for (const id of [HTTP_BROKER_ID, BRIDGED_BROKER_ID]) await this.#requireUnfenced(id);
+    }
+  }
+
+  async fenceSilentBroker(): Promise<void> {
+    this.#httpBroker.abort();
+    this.#brokerProblem = "";
+    const isFenced = async () => !(await this.#isUnfenced(HTTP_BROKER_ID));
+    await this.#until("A broker without heartbeats is still unfenced", isFenced);
+    await this.#requireUnfenced(BRIDGED_BROKER_ID);
+    await this.#client.gateway.isReady();
+  }
+
+  async stopBrokers(): Promise<void> {
+    this.#httpBroker.abort();
+    this.#bridgedBroker.abort();
+    await this.#bridge?.close();
+  }
+
+  async removeCluster(): Promise<void> {
+    await succeedsUnless(404, this.#owner.registry.delete(this.name, { purge: true }));
+  }
+
+  /** Each request has a connection of its own, and so can reach another machine of Cloudflare, as those of different clients do. */
+  #clientOf(token: string | undefined): QuorateClient {
+    const { url } = this.#options;
+    const fetchAnew = (target: string, init: RequestInit): Promise<Response> => {
+      const headers = new Headers(init.headers);
+      headers.set("Connection", "close");
+      return fetch(target, { ...init, headers });
+    };
+    return new QuorateClient({ url, cluster: this.name, token, fetch: fetchAnew });
+  }
+
+  /** Returns the offset of the change. */
+  async #createTopic(name: string, partitions: number): Promise<number> {
+    const topic = { topic_name: name, partitions_count: partitions, replication_factor: 2 };
+    return (await this.#client.topics.create(topic)).offset ?? 0;
+  }
+
+  async #isUnfenced(brokerId: number): Promise<boolean> {
+    return !(await this.#client.brokers.get(brokerId)).value.is_fenced;
+  }
+
+  async #requireUnfenced(brokerId: number): Promise<void> {
+    if (await this.#isUnfenced(brokerId)) return;
+    const path = brokerId === HTTP_BROKER_ID ? "over HTTP" : "through the bridge";
+    throw new Error(`The broker that sends heartbeats ${path} was fenced. ${this.#brokerProblem}`);
+  }
+
+  async #until(problem: string, isReached: () => Promise<boolean>): Promise<void> {
+    for (const endMs = performance.now() + TIMEOUT_MS; !(await isReached()); ) {
+      if (performance.now() > endMs)
+        throw new Error(`${problem} after ${TIMEOUT_MS / 1000} s. ${this.#brokerProblem}`);
+      await wait(POLL_MS);
+    }
+  }
+}
+
+/** False if the call fails with `status`. Throws any other error. */
+async function succeedsUnless(status: number, call: Promise<unknown>): Promise<boolean> {
+  try {
+    await call;
+    return true;
+  } catch (error) {
+    if (error instanceof QuorateError && error.status === status) return false;
+    throw error;
+  }
+}

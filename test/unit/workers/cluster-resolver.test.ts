@@ -1,0 +1,84 @@
+/** How an isolate of the gateway finds a cluster by its name. */
+
+import { expect, test } from "vitest";
+import type { ClusterRecord } from "../../../workers/bindings/cluster-record.ts";
+import type { Env } from "../../../workers/bindings/env.ts";
+import { wait } from "../../../workers/gateway/http/timers.ts";
+import { ClusterResolver } from "../../../workers/registry/cluster-resolver.ts";
+import { decideChange } from "../../../workers/registry/decide-change.ts";
+import { VirtualTimers } from "../gateway/http/virtual-timers.ts";
+
+function isolate() {
+  const timers = new VirtualTimers();
+  const records = new Map<string, ClusterRecord>();
+  const registry = { isDown: false, lookups: 0 };
+  const find = async (name: string) => records.get(name) ?? null;
+  const lookUp = async (name: string, knownVersion: number) => {
+    registry.lookups += 1;
+    if (registry.isDown) throw new Error("Network connection lost.");
+    const version = records.size;
+    const names = version === knownVersion ? null : [...records.keys()];
+    const record = await find(name);
+    await wait(timers, 30);
+    return { record, version, names };
+  };
+  const getByName = (name: string) => (name === "registry" ? { lookUp } : { find });
+  const env = { REGISTRY: { getByName } } as unknown as Env;
+  const resolver = new ClusterResolver(env, timers);
+  return {
+    timers,
+    registry,
+    create(name: string): void {
+      const scope = { env, name, nowMs: 0, newKey: name };
+      records.set(
+        name,
+        decideChange(null, { kind: "register", settings: {} }, scope) as ClusterRecord,
+      );
+    },
+    /** The name in the record that was found; null for none, and the status of an error. */
+    resolve: (name: string) =>
+      resolver.resolve(name).then(
+        ({ CLUSTER }) => CLUSTER?.record?.name ?? null,
+        ({ status }) => status,
+      ),
+  };
+}
+
+test("a name that was vacant is found with the first request after its creation, and then cached", async () => {
+  const { create, resolve, registry } = isolate();
+  expect(await resolve("a")).toBe(null);
+  create("a");
+  expect([await resolve("a"), await resolve("a"), registry.lookups]).toEqual(["a", "a", 2]);
+});
+
+test("10,000 invented names in two seconds cause few lookups, and hide no cluster that is created meanwhile", async () => {
+  const { create, resolve, registry, timers } = isolate();
+  const invented: Promise<unknown>[] = [];
+  const real: Promise<unknown>[] = [];
+  for (let round = 0; round < 20; round++) {
+    for (let index = 0; index < 500; index++) invented.push(resolve(`x-${round}-${index}`));
+    create(`real-${round}`);
+    real.push(resolve(`real-${round}`));
+    await wait(timers, 100);
+  }
+  expect(await Promise.all(real)).toEqual(real.map((_, round) => `real-${round}`));
+  expect(new Set(await Promise.all(invented))).toEqual(new Set([null]));
+  // The burst, five a second, and one for each real name.
+  expect(registry.lookups).toBeLessThanOrEqual(10 + 11 + 20);
+});
+
+test("a flood of requests for one cluster shares a few lookups", async () => {
+  const { create, resolve, registry } = isolate();
+  create("a");
+  const found = await Promise.all(Array.from({ length: 1000 }, () => resolve("a")));
+  expect([new Set(found), registry.lookups]).toEqual([new Set(["a"]), 10]);
+});
+
+test("while the registry is down, its copy serves a cluster, and no name counts as vacant", async () => {
+  const { create, resolve, registry, timers } = isolate();
+  create("a");
+  registry.isDown = true;
+  expect([await resolve("a"), await resolve("b")]).toEqual(["a", 503]);
+  await wait(timers, 120_000);
+  expect(await resolve("a")).toBe("a");
+});

@@ -1,0 +1,137 @@
+/** The timers of a controller and of the gateway, on a model of the hosted platform's clock. */
+
+import { expect, test } from "vitest";
+import type { PeerCall } from "../../../src/controller/health/peer-messages.ts";
+import { Deadline } from "../../../workers/controller/deadline.ts";
+import { Peers } from "../../../workers/controller/peers.ts";
+import { realTimers, wait } from "../../../workers/gateway/http/timers.ts";
+import { HostedClock } from "./hosted-clock.ts";
+
+const NEVER = Number.POSITIVE_INFINITY;
+
+/** `next` is called at each deadline, and returns the following one. */
+async function deadlineOf(next: (nowMs: number) => number = () => NEVER) {
+  const clock = new HostedClock();
+  const firedMs: number[] = [];
+  const alarmsMs: number[] = [];
+  const storage = { getAlarm: async () => null, setAlarm: (atMs: number) => alarmsMs.push(atMs) };
+  const onDue = (): void => {
+    const nowMs = clock.now();
+    firedMs.push(nowMs);
+    deadline.set(next(nowMs), nowMs);
+  };
+  const deadline = new Deadline(storage as unknown as DurableObjectStorage, clock.now, onDue, true);
+  await clock.run();
+  return { clock, deadline, firedMs, alarmsMs };
+}
+
+test.each([
+  [1000.25, 1001],
+  [1031.75, 1032],
+  [1500, 1500],
+])("a deadline at %d ms fires once, at %i ms", async (deadlineMs, atMs) => {
+  const { clock, deadline, firedMs } = await deadlineOf();
+  deadline.set(deadlineMs, 1000);
+  await clock.run();
+  expect(firedMs).toEqual([atMs]);
+});
+
+test.each([0, 2])(
+  "the clock keeps up with steps of 15 ms that follow each other after %i ms",
+  async (pauseMs) => {
+    const { clock, deadline, firedMs } = await deadlineOf((nowMs) => {
+      clock.realMs += 15;
+      return firedMs.length < 4 ? nowMs + pauseMs : NEVER;
+    });
+    deadline.set(0, 1000);
+    await clock.run();
+    expect(firedMs).toEqual([0, 1, 2, 3].map((step) => 1000 + step * (15 + pauseMs)));
+  },
+);
+
+test("further events do not put an overdue deadline behind newer timers", async () => {
+  const { clock, deadline, firedMs } = await deadlineOf();
+  deadline.set(0, 1000);
+  setTimeout(() => firedMs.push(-1), 0);
+  deadline.set(0, 1000);
+  await clock.run();
+  expect(firedMs).toEqual([1000, -1]);
+});
+
+test("an overdue deadline replaces a timer that is not due yet", async () => {
+  const { clock, deadline, firedMs } = await deadlineOf();
+  deadline.set(2000, 1000);
+  deadline.set(0, 1000);
+  await clock.run();
+  expect(firedMs).toEqual([1000]);
+});
+
+test("a deadline that was postponed fires at its new time, and one that was cleared does not fire", async () => {
+  const { clock, deadline, firedMs } = await deadlineOf();
+  deadline.set(0, 1000);
+  deadline.set(NEVER, 1000);
+  await clock.run();
+  deadline.set(1100, 1000);
+  deadline.set(1200.5, 1000);
+  await clock.run();
+  expect(firedMs).toEqual([1201]);
+});
+
+test("the time that the timer has reached stands still while the timer does not fire", async () => {
+  const storage = { getAlarm: async () => null, setAlarm: () => undefined };
+  const clock = new HostedClock();
+  const deadline = new Deadline(
+    storage as unknown as DurableObjectStorage,
+    () => clock.realMs,
+    () => undefined,
+    true,
+  );
+  deadline.set(1500, 1000);
+  expect(deadline.reachedMs).toBe(1000);
+  clock.realMs = 9000;
+  expect(deadline.reachedMs).toBe(1500);
+  await clock.run();
+  expect(deadline.reachedMs).toBe(9000);
+});
+
+test("a sleeping controller has no timer, and one alarm before the platform would evict it", async () => {
+  const { clock, deadline, firedMs, alarmsMs } = await deadlineOf();
+  deadline.set(1500, 1000);
+  deadline.set(1500, 1000, true);
+  clock.realMs = 1200;
+  deadline.set(1700, 1200, true);
+  expect([clock.pendingCount, alarmsMs]).toEqual([0, [61_000, 10_000]]);
+  clock.realMs = 10_000;
+  deadline.onAlarm();
+  expect(firedMs).toEqual([10_000]);
+});
+
+test("calls that are refused together ring the alarm once", async () => {
+  const { deadline, alarmsMs } = await deadlineOf();
+  deadline.set(1500, 1000);
+  deadline.ringAlarm();
+  deadline.ringAlarm();
+  expect(alarmsMs).toEqual([61_000, 1001]);
+});
+
+test("a request to a peer times out once, also after a fraction of a millisecond", async () => {
+  const clock = new HostedClock();
+  const failedMs: number[] = [];
+  const transport = { call: () => undefined, onTimeout: () => undefined };
+  const peers = new Peers({
+    transport,
+    nowMs: clock.now,
+    onEvent: () => failedMs.push(clock.now()),
+  });
+  peers.call({ correlationId: 1, timeoutMs: 62.5 } as PeerCall, 1000);
+  peers.call({ correlationId: 2, timeoutMs: 100.25 } as PeerCall, 1000);
+  await clock.run();
+  expect(failedMs).toEqual([1063, 1101]);
+});
+
+test("a wait of the gateway lasts at least its delay", async () => {
+  const clock = new HostedClock();
+  const endMs = wait(realTimers, 0.25).then(clock.now);
+  await clock.run();
+  expect(await endMs).toBe(1001);
+});
