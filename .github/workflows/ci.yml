@@ -20,7 +20,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [check, kafka, browser, docs]
+        part: [check, kafka, browser, docs, production]
     steps:
       - uses: actions/checkout@v5
         with:

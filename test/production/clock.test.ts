@@ -27,7 +27,7 @@ describe.concurrent.for([1, 3])("with %i controllers", (controllerCount) => {
 test.concurrent("the clock advances between the steps of long work", async (context) => {
   const cluster = await hostedCluster(context, { controllerCount: 1 });
   await Promise.all([101, 102, 103].map(cluster.runHttpBroker));
-  await cluster.createTopics(3, 5000);
+  await cluster.createTopics(5, 5000);
   await cluster.client.snapshots.create();
   await cluster.client.brokers.unregister(101);
   context.expect((await cluster.takeUsage()).timersAtOneTime).toBeLessThan(MAX_TIMERS_AT_ONE_TIME);
