@@ -1,4 +1,4 @@
-// One project for each layer of tests. The tests of bench/ are beside their code.
+// One project for each layer of tests. The tests of test/bench/ are beside their code.
 
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
@@ -23,7 +23,7 @@ const SHARED_MODULES = {
 /** Options of a layer that starts Quorate, with further global setups. */
 function withBuild(...setups: readonly string[]) {
   return {
-    globalSetup: [...setups, "harness/prepare-command.ts"],
+    globalSetup: [...setups, "test/harness/prepare-command.ts"],
     alias: { "#worker": join(import.meta.dirname, "test/support/built-worker.ts") },
   };
 }
@@ -31,7 +31,11 @@ function withBuild(...setups: readonly string[]) {
 const WITH_KAFKA = withBuild("test/support/prepare-kafka.ts");
 
 const OPTIONS: Record<Layer, TestProjectInlineConfiguration["test"]> = {
-  unit: { ...SHARED_MODULES, include: ["bench/**/*.test.ts"], exclude: ["**/*.{system,kafka}.*"] },
+  unit: {
+    ...SHARED_MODULES,
+    include: ["test/bench/**/*.test.ts"],
+    exclude: ["**/*.{system,kafka}.*"],
+  },
   // The runs of the simulator use all cores themselves. In a long run they get only the CPU time that other layers leave.
   sim: { ...SHARED_MODULES, ...(isLongRun() && timeouts(210)), fileParallelism: false },
   // These tests often wait for their processes. A long run shares the cores with other layers.
@@ -41,14 +45,14 @@ const OPTIONS: Record<Layer, TestProjectInlineConfiguration["test"]> = {
   },
   system: {
     ...withBuild("test/support/prepare-system.ts"),
-    include: ["bench/**/*.system.*test.ts"],
+    include: ["test/bench/**/*.system.*test.ts"],
   },
-  kafka: { ...WITH_KAFKA, include: ["bench/**/*.kafka.*test.ts"], fileParallelism: false },
+  kafka: { ...WITH_KAFKA, include: ["test/bench/**/*.kafka.*test.ts"], fileParallelism: false },
   browser: WITH_KAFKA,
   docs: WITH_KAFKA,
   // These tests wait for the timeouts of brokers most of the time.
   production: {
-    ...withBuild("test/support/prepare-kafka.ts", "harness/production/install-workerd.ts"),
+    ...withBuild("test/support/prepare-kafka.ts", "test/harness/production/install-workerd.ts"),
     ...(!isLongRun() && { maxWorkers: 2 * availableParallelism() }),
   },
   containers: {

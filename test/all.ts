@@ -36,7 +36,7 @@ const PARTS: Readonly<Record<Layer, readonly Part[]>> = {
   process: [{ lane: "Node" }],
   system: [{ lane: "Node" }],
   kafka: [
-    { lane: "JVM", paths: [...OTHER_KAFKA_PATHS, "bench"] },
+    { lane: "JVM", paths: [...OTHER_KAFKA_PATHS, "test/bench"] },
     { lane: "mixed", paths: MIXED_PATHS },
   ],
   browser: [{ lane: "mixed" }],

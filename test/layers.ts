@@ -32,7 +32,7 @@ export function selectTests(args: readonly string[]) {
   const isLayer = (arg: string): boolean => LAYERS.some((layer) => layer === arg);
   const named = args.filter(isLayer);
   const others = args.filter((arg) => !isLayer(arg) && arg !== "--long" && arg !== "--resume");
-  const hasPath = others.some((arg) => /^(\.\/)?(test|bench)(\/|$)/.test(arg));
+  const hasPath = others.some((arg) => /^(\.\/)?test(\/|$)/.test(arg));
   const layers = named.length > 0 || hasPath ? named : DEFAULT_LAYERS;
   return {
     vitestArgs: [...layers.map((layer) => `--project=${layer}`), ...others],

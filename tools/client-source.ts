@@ -51,7 +51,7 @@ export type LogRecord<T extends LogRecordType = LogRecordType> = {
 }[T];`;
 const JSON_TYPE = "application/json";
 
-/** The files of src/client/generated, by name. */
+/** The files of client/generated, by name. */
 export function clientSource(): Readonly<Record<string, string>> {
   const { paths, components } = openApiDocument(DEPLOYMENT_ROUTES) as unknown as Document;
   const operations = Object.entries(paths).flatMap(([path, methods]) =>

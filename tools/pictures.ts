@@ -5,8 +5,8 @@
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import type { Page } from "playwright-core";
-import { ConsoleBrowser, saveScreens, show } from "../harness/browser/browser.ts";
-import { SCREENS, startQuorum } from "../harness/browser/started-quorum.ts";
+import { ConsoleBrowser, saveScreens, show } from "../test/harness/browser/browser.ts";
+import { SCREENS, startQuorum } from "../test/harness/browser/started-quorum.ts";
 
 const THEMES = ["light", "dark"] as const;
 const PICTURES = { now: 820, why: 850 };

@@ -9,7 +9,7 @@ import {
   type Schema,
 } from "../src/protocol/schema/schema.ts";
 
-/** The unformatted content of src/client/generated/records.ts. */
+/** The unformatted content of client/generated/records.ts. */
 export function recordSource(): string {
   const types = [...LOG_RECORD_SCHEMAS].map(
     ([type, schema]) => `readonly ${type}: ${structType(schema.fields, versionsOf(schema))};`,

@@ -5,7 +5,7 @@
  */
 
 import type { VerifiedCredentials } from "../src/controller/api/request-identity.ts";
-import { CLUSTER_NAME, Operation, ResourceType } from "../src/protocol/acl-vocabulary.ts";
+import { AclOperation, CLUSTER_NAME, ResourceType } from "../src/protocol/acl-vocabulary.ts";
 import { controllerStub, isUpgrade } from "./bindings/controller-stub.ts";
 import { accessOf, type Env } from "./bindings/env.ts";
 import {
@@ -27,7 +27,7 @@ import type { GatewayContext, Middleware } from "./gateway/routing/gateway-conte
 /** The route in the request log. */
 const ROUTE = "/controllers/{controller_id}/kafka";
 const REQUIRED_PERMISSION = {
-  operation: Operation.CLUSTER_ACTION,
+  operation: AclOperation.CLUSTER_ACTION,
   resourceType: ResourceType.CLUSTER,
   resourceName: CLUSTER_NAME,
 };

@@ -34,7 +34,7 @@ jobs:
         if: matrix.part != 'check'
         with:
           path: .kafka/libs-*
-          key: kafka-one-${{ hashFiles('harness/kafka/releases.ts') }}
+          key: kafka-one-${{ hashFiles('test/harness/kafka/releases.ts') }}
       - run: .ci/run ${{ matrix.part }}
 
   test:

@@ -2,16 +2,16 @@
 
 import { setTimeout as wait } from "node:timers/promises";
 import type { Command } from "commander";
+import type { KafkaQuorum } from "../../client/generated/types.ts";
+import { QuorateError } from "../../client/http/quorate-error.ts";
+import { QuorateClient } from "../../client/quorate-client.ts";
 import { startBridge, warnOfPermissions } from "../../host/bridge/bridge.ts";
 import { bootstrapEndpointsOf, endpointsOf } from "../../host/bridge/endpoints.ts";
 import { TOKEN_ADVICE } from "../../host/bridge/link.ts";
 import { VoterFollower } from "../../host/bridge/voter-follower.ts";
-import { checkPortsFree } from "../../host/network/ports.ts";
 import { describeBroker } from "../../host/output/broker-properties.ts";
 import { tlsAdviceFor } from "../../host/output/explain.ts";
-import type { KafkaQuorum } from "../../src/client/generated/types.ts";
-import { QuorateError } from "../../src/client/http/quorate-error.ts";
-import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { checkPortsFree } from "../../host/ports.ts";
 import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
 import { urlOption, withClusterOption } from "../command/arguments.ts";
 import { isJson, openServiceLog } from "../command/output.ts";

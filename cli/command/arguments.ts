@@ -1,11 +1,11 @@
 // Parses and validates the values of command-line options.
 
 import { type Command, InvalidArgumentError, Option } from "commander";
+import { clusterUrl } from "../../client/http/cluster-path.ts";
 import {
   DELEGATION_SECRET_PROPERTY,
   isSecretProperty,
 } from "../../host/storage/secrets/secret-sources.ts";
-import { clusterUrl } from "../../src/client/http/cluster-path.ts";
 import { ID_LIST, MAX_CONTROLLERS, parseControllerIds } from "../../workers/bindings/placement.ts";
 import { usageError } from "./exit-status.ts";
 

@@ -1,8 +1,8 @@
 // What the commands that send requests to a gateway share: their options, and their client.
 
 import type { Command } from "commander";
+import { QuorateClient } from "../../client/quorate-client.ts";
 import { explain } from "../../host/output/explain.ts";
-import { QuorateClient } from "../../src/client/quorate-client.ts";
 import { accessTokenOf, withTokenOptions } from "./access-token.ts";
 import { urlListOption, withClusterOption } from "./arguments.ts";
 import { CommandError, exitWithError, requestErrorOf } from "./exit-status.ts";

@@ -1,7 +1,7 @@
 // Points of the past on the command line: an offset, a time, or an age.
 
 import { InvalidArgumentError } from "commander";
-import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
 
 /** Without a field: the newest offset. */
 export interface Moment {

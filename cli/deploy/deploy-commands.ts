@@ -2,6 +2,7 @@
 
 import { mkdirSync, rmSync } from "node:fs";
 import type { Command } from "commander";
+import { QuorateClient } from "../../client/quorate-client.ts";
 import {
   reportIgnoredProperties,
   unknownPropertyMessage,
@@ -13,16 +14,15 @@ import {
   ensureBootstrapToken,
   secretFromEnvironment,
 } from "../../host/storage/secrets/secret-sources.ts";
-import { QuorateClient } from "../../src/client/quorate-client.ts";
-import { ignoredProperties } from "../../src/controller/properties/ignored-properties.ts";
 import {
   DEFAULT_ADMIN_PRINCIPAL,
   superUsersProblem,
-} from "../../src/controller/quorum/administrator.ts";
+} from "../../src/controller/config/administrator.ts";
 import {
   controllerConfig,
   DEPLOYMENT_ID_PROPERTY,
-} from "../../src/controller/quorum/controller-config.ts";
+} from "../../src/controller/config/controller-config.ts";
+import { ignoredProperties } from "../../src/controller/properties/ignored-properties.ts";
 import { controllerIds } from "../../workers/bindings/placement.ts";
 import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
 import { urlOption, withClusterOption } from "../command/arguments.ts";

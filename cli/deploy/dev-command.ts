@@ -3,7 +3,7 @@
 import { type StdioOptions, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import type { Command } from "commander";
-import { LOOPBACK } from "../../host/network/ports.ts";
+import { LOOPBACK } from "../../host/ports.ts";
 import { withPrivateUmask } from "../../host/storage/secrets/private-files.ts";
 import { DEV_VARS, ensureBootstrapToken } from "../../host/storage/secrets/secret-sources.ts";
 import { portOf } from "../command/arguments.ts";

@@ -1,9 +1,9 @@
 // Updates the Workers of the controllers one at a time, so that a majority always runs.
 
 import { setTimeout as wait } from "node:timers/promises";
+import { QuorateError } from "../../client/http/quorate-error.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
 import { bootstrapEndpointsOf } from "../../host/bridge/endpoints.ts";
-import { QuorateError } from "../../src/client/http/quorate-error.ts";
-import type { QuorateClient } from "../../src/client/quorate-client.ts";
 import { homeOf } from "../../workers/bindings/placement.ts";
 import { metricByController } from "../command/controllers.ts";
 

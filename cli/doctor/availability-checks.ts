@@ -1,6 +1,6 @@
 // Checks that the quorum works, and that no single failure can stop it.
 
-import { capitalized, duration } from "../../src/client/sentences/words.ts";
+import { capitalized, duration } from "../../client/sentences/words.ts";
 import { majorityOf } from "../../src/raft/progress/high-watermark.ts";
 import { isLoopbackName } from "../../workers/gateway/auth/access.ts";
 import type { Facts, MeasuredFacts } from "./facts.ts";

@@ -5,18 +5,14 @@ import { readdirSync, statSync } from "node:fs";
 import { isIP } from "node:net";
 import { join } from "node:path";
 import { connect } from "node:tls";
+import { QuorateError } from "../../client/http/quorate-error.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
+import { faultSentence, faultsOfMembers, faultsOfMetrics } from "../../client/sentences/faults.ts";
+import { withholdSentences } from "../../client/sentences/withheld-votes.ts";
 import { explain } from "../../host/output/explain.ts";
-import { readBackupHeader } from "../../host/transfer/sources/backup-file.ts";
-import { QuorateError } from "../../src/client/http/quorate-error.ts";
-import type { QuorateClient } from "../../src/client/quorate-client.ts";
-import {
-  faultSentence,
-  faultsOfMembers,
-  faultsOfMetrics,
-} from "../../src/client/sentences/faults.ts";
-import { withholdSentences } from "../../src/client/sentences/withheld-votes.ts";
+import { readBackupHeader } from "../../host/restore/sources/backup-file.ts";
 import { metricByController } from "../command/controllers.ts";
-import { commitProblem, lagProblems, unlessUnavailable } from "../command/quorum-health.ts";
+import { commitProblem, lagProblems, unlessUnavailable } from "../inspection/quorum-health.ts";
 import {
   type BackupFiles,
   type Certificate,

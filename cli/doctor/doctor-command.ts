@@ -1,7 +1,7 @@
 // `quorate doctor`: checks a running cluster, and says what to change.
 
 import { type Command, InvalidArgumentError } from "commander";
-import { baseUrlsOf } from "../../src/client/http/addresses.ts";
+import { baseUrlsOf } from "../../client/http/addresses.ts";
 import { integerOf } from "../command/arguments.ts";
 import { addClientCommand, clientOf, type GatewayOptions, run } from "../command/client-command.ts";
 import { show } from "../command/output.ts";

@@ -4,7 +4,7 @@ import type {
   KafkaBroker,
   KafkaClusterCounts,
   KafkaQuorumDiagnostics,
-} from "../../src/client/generated/types.ts";
+} from "../../client/generated/types.ts";
 
 export type Diagnostics = Omit<KafkaQuorumDiagnostics, "kind" | "metadata" | "cluster_id">;
 export type Probe = NonNullable<Diagnostics["voters"][number]["probe"]>;

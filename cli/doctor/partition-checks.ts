@@ -1,6 +1,6 @@
 // Checks that partitions accept messages, and that their replicas are spread over the racks.
 
-import { counted } from "../../src/client/sentences/words.ts";
+import { counted } from "../../client/sentences/words.ts";
 import { type Facts, Missing } from "./facts.ts";
 import { critical, notApplicable, notChecked, type Outcome, warning } from "./outcome.ts";
 

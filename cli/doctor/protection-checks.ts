@@ -1,6 +1,6 @@
 // Checks what protects a cluster: certificates, backups and access control.
 
-import { capitalized, duration } from "../../src/client/sentences/words.ts";
+import { capitalized, duration } from "../../client/sentences/words.ts";
 import { AUTHENTICATION_REQUIRED, isLoopbackName } from "../../workers/gateway/auth/access.ts";
 import { type Certificate, type MeasuredFacts, Missing } from "./facts.ts";
 import {

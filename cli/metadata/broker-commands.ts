@@ -1,13 +1,13 @@
 // `quorate broker`: lists, describes and unregisters brokers.
 
 import type { Command } from "commander";
-import type { KafkaPartition, QuorateClient } from "../../src/client/quorate-client.ts";
-import { brokerState, counted, duration } from "../../src/client/sentences/words.ts";
+import type { KafkaPartition, QuorateClient } from "../../client/quorate-client.ts";
+import { brokerState, counted, duration } from "../../client/sentences/words.ts";
 import { integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
 import { changeOutput, type Output } from "../command/output.ts";
-import { brokerTable } from "../command/status.ts";
+import { brokerTable } from "../inspection/status.ts";
 import { addDecommissionCommands } from "../operations/decommission-commands.ts";
 import { addRestartCommands } from "./restart-commands.ts";
 

@@ -6,8 +6,8 @@ import type {
   AlterClusterConfigsRequest as Changes,
   KafkaClusterConfig,
   QuorateClient,
-} from "../../src/client/quorate-client.ts";
-import { configText } from "../../src/client/sentences/words.ts";
+} from "../../client/quorate-client.ts";
+import { configText } from "../../client/sentences/words.ts";
 import {
   brokerConfigType,
   dynamicBrokerConfigNames,

@@ -5,7 +5,7 @@ import type {
   ElectLeadersRequest,
   KafkaElectionResultList,
   QuorateClient,
-} from "../../src/client/quorate-client.ts";
+} from "../../client/quorate-client.ts";
 import { integerOf, partitionOf, TOPIC_OR_PARTITION } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";

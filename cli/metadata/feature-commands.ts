@@ -1,7 +1,7 @@
 // `quorate feature`: the finalized feature levels, among them metadata.version.
 
 import type { Command } from "commander";
-import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
 import {
   isLevel,
   levelName,

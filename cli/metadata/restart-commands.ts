@@ -4,11 +4,11 @@ import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Command } from "commander";
+import type { StopQuery } from "../../client/areas/brokers.ts";
+import { NOT_POSSIBLE_YET } from "../../client/areas/quorum.ts";
+import type { KafkaStopCheck, QuorateClient } from "../../client/quorate-client.ts";
+import { brokerList, capitalized, counted } from "../../client/sentences/words.ts";
 import { explain, withoutRequestId } from "../../host/output/explain.ts";
-import type { StopQuery } from "../../src/client/areas/brokers.ts";
-import { NOT_POSSIBLE_YET } from "../../src/client/areas/quorum.ts";
-import type { KafkaStopCheck, QuorateClient } from "../../src/client/quorate-client.ts";
-import { brokerList, capitalized, counted } from "../../src/client/sentences/words.ts";
 import { integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import {

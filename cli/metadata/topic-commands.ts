@@ -1,9 +1,9 @@
 // `quorate topic`: lists, describes, creates, extends and deletes topics.
 
 import { type Command, Option } from "commander";
-import type { ListedPartitionState } from "../../src/client/areas/partitions.ts";
-import type { KafkaPartition, QuorateClient } from "../../src/client/quorate-client.ts";
-import { counted, factorText } from "../../src/client/sentences/words.ts";
+import type { ListedPartitionState } from "../../client/areas/partitions.ts";
+import type { KafkaPartition, QuorateClient } from "../../client/quorate-client.ts";
+import { counted, factorText } from "../../client/sentences/words.ts";
 import { MAX_REPLICATION_FACTOR } from "../../src/state/partitions/placement.ts";
 import { addConfig, countUpTo, dryRunOption, integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";

@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import * as v from "valibot";
-import type { StartOperationRequest } from "../../src/client/quorate-client.ts";
+import type { StartOperationRequest } from "../../client/quorate-client.ts";
 import { usageError } from "../command/exit-status.ts";
 
 export type Assignment = NonNullable<StartOperationRequest["assignments"]>[number];

@@ -1,8 +1,8 @@
 // `quorate broker decommission` and `quorate broker recommission`.
 
 import type { Command } from "commander";
-import type { QuorateClient } from "../../src/client/quorate-client.ts";
-import { brokerList, capitalized } from "../../src/client/sentences/words.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
+import { brokerList, capitalized } from "../../client/sentences/words.ts";
 import { integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { CommandError, ExitStatus } from "../command/exit-status.ts";

@@ -1,14 +1,14 @@
 // Plans and operations as text.
 
-import { tableLines } from "../../host/output/table.ts";
-import type { KafkaOperation, KafkaReassignmentPlan } from "../../src/client/quorate-client.ts";
+import type { KafkaOperation, KafkaReassignmentPlan } from "../../client/quorate-client.ts";
 import {
   hasEnded,
   operationProgress,
   operationTitle,
   rateText,
-} from "../../src/client/sentences/operations.ts";
-import { brokerList, grouped } from "../../src/client/sentences/words.ts";
+} from "../../client/sentences/operations.ts";
+import { brokerList, grouped } from "../../client/sentences/words.ts";
+import { tableLines } from "../../host/output/table.ts";
 
 const MAX_BLOCKERS = 20;
 

@@ -1,14 +1,14 @@
 // `quorate rebalance` and `quorate reassignment`: move replicas, and control the operation that moves them.
 
 import type { Command } from "commander";
-import { UNKNOWN_TOPIC } from "../../host/output/explain.ts";
 import type {
   KafkaPartition,
   KafkaReassignment,
   QuorateClient,
-} from "../../src/client/quorate-client.ts";
-import { operationTitle, rateText } from "../../src/client/sentences/operations.ts";
-import { counted, duration } from "../../src/client/sentences/words.ts";
+} from "../../client/quorate-client.ts";
+import { operationTitle, rateText } from "../../client/sentences/operations.ts";
+import { counted, duration } from "../../client/sentences/words.ts";
+import { UNKNOWN_TOPIC } from "../../host/output/explain.ts";
 import { integerOf, partitionOf, TOPIC_OR_PARTITION } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";

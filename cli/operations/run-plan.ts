@@ -1,15 +1,15 @@
 // What `broker decommission`, `rebalance` and `topic alter --replication-factor` share: they print a plan, save it, and start it.
 
 import { writeFileSync } from "node:fs";
-import { showProgress } from "../../host/output/progress.ts";
 import type {
   KafkaReassignmentPlan,
   PlanGoal,
   QuorateClient,
   StartOperationRequest,
-} from "../../src/client/quorate-client.ts";
-import { hasEnded, operationTitle, rateText } from "../../src/client/sentences/operations.ts";
-import { counted } from "../../src/client/sentences/words.ts";
+} from "../../client/quorate-client.ts";
+import { hasEnded, operationTitle, rateText } from "../../client/sentences/operations.ts";
+import { counted } from "../../client/sentences/words.ts";
+import { showProgress } from "../../host/output/progress.ts";
 import { CommandError, ExitStatus } from "../command/exit-status.ts";
 import { isJson, note, type Output, report } from "../command/output.ts";
 import { assignmentFile } from "./assignment-file.ts";

@@ -1,14 +1,10 @@
 // `--wait`: shows the progress of an operation until it has ended.
 
 import { setTimeout as sleep } from "node:timers/promises";
+import type { KafkaOperation, QuorateClient } from "../../client/quorate-client.ts";
+import { hasEnded, operationProgress, operationTitle } from "../../client/sentences/operations.ts";
 import { explain } from "../../host/output/explain.ts";
 import { hasProgress, showProgress } from "../../host/output/progress.ts";
-import type { KafkaOperation, QuorateClient } from "../../src/client/quorate-client.ts";
-import {
-  hasEnded,
-  operationProgress,
-  operationTitle,
-} from "../../src/client/sentences/operations.ts";
 import { ExitStatus, exitStatusOf } from "../command/exit-status.ts";
 import { note, type Output, report } from "../command/output.ts";
 import { obstacleLines } from "./operation-lines.ts";

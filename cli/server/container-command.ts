@@ -7,7 +7,7 @@ import {
   prepareDirectory,
 } from "../../host/controller/container/prepare-directory.ts";
 import { containerProperties } from "../../host/controller/container/variables.ts";
-import { PermanentError, startController } from "../../host/controller/controller-host.ts";
+import { PermanentError, startController } from "../../host/machine/controller-host.ts";
 import { propertiesText } from "../../src/state/java/java-properties.ts";
 import { logOption } from "../command/arguments.ts";
 import { show } from "../command/output.ts";

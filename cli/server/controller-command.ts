@@ -1,12 +1,12 @@
 // `quorate controller`: runs one controller in the foreground, as `kafka-server-start.sh` does.
 
 import type { Command } from "commander";
+import type { RunningController } from "../../host/controller/recovered-directory.ts";
 import {
   PermanentError,
   type StartOptions,
   startController,
-} from "../../host/controller/controller-host.ts";
-import type { RunningController } from "../../host/controller/recovered-directory.ts";
+} from "../../host/machine/controller-host.ts";
 import { type WriteLine, writeEvent } from "../../host/output/write-event.ts";
 import { killAllWorkerd } from "../../host/workerd/workerd.ts";
 import { addValue, logOption } from "../command/arguments.ts";

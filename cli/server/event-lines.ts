@@ -1,9 +1,9 @@
 // Prints the log of the controllers: as sentences for a terminal, or as JSON for programs.
 
+import { FAULT_TEXTS, faultSentence } from "../../client/sentences/faults.ts";
 import { isEventLine, type LogEvent, parseEvent } from "../../host/output/log-event.ts";
 import { printable } from "../../host/output/table.ts";
 import { logJson } from "../../src/base/log-json.ts";
-import { FAULT_TEXTS, faultSentence } from "../../src/client/sentences/faults.ts";
 
 export type LogFormat = "text" | "json";
 

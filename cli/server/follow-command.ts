@@ -5,7 +5,7 @@ import {
   type FollowOptions,
   type RunningFollower,
   startFollower,
-} from "../../host/controller/follow/follower-host.ts";
+} from "../../host/machine/follower-host.ts";
 import { printable } from "../../host/output/table.ts";
 import { FOLLOWER_ID } from "../../src/controller/api/follower.ts";
 import { addProperty, logOption, portOf } from "../command/arguments.ts";

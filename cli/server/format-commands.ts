@@ -2,7 +2,7 @@
 
 import { type Command, Option } from "commander";
 import { readControllerFile } from "../../host/controller/controller-file.ts";
-import { type FormatOptions, format } from "../../host/storage/format/format.ts";
+import { type FormatOptions, format } from "../../host/controller/format/format.ts";
 import { newUuid } from "../../workers/gateway/http/kafka-uuid.ts";
 import { addValue } from "../command/arguments.ts";
 import { report, show } from "../command/output.ts";

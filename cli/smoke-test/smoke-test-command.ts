@@ -3,10 +3,10 @@
 import type { Command } from "commander";
 import { explain } from "../../host/output/explain.ts";
 import { integerOf, urlOption } from "../command/arguments.ts";
-import { requireBootstrapToken } from "../command/cluster-commands.ts";
 import { CommandError, ExitStatus, exitStatusOf } from "../command/exit-status.ts";
 import { report, show } from "../command/output.ts";
 import { stopSignal } from "../command/stop-signal.ts";
+import { requireBootstrapToken } from "../deploy/cluster-commands.ts";
 import { Trial, type TrialOptions } from "./trial.ts";
 
 interface Step {

@@ -3,15 +3,15 @@
 
 import { randomBytes } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
-import { type Bridge, startBridge } from "../../host/bridge/bridge.ts";
-import { DemoBroker } from "../../host/local/demo/demo-broker.ts";
-import { freePorts } from "../../host/network/ports.ts";
-import { explain } from "../../host/output/explain.ts";
 import {
   type CreateClusterRequest,
   QuorateClient,
   QuorateError,
-} from "../../src/client/quorate-client.ts";
+} from "../../client/quorate-client.ts";
+import { type Bridge, startBridge } from "../../host/bridge/bridge.ts";
+import { DemoBroker } from "../../host/local/demo/demo-broker.ts";
+import { explain } from "../../host/output/explain.ts";
+import { freePorts } from "../../host/ports.ts";
 
 export interface TrialOptions {
   readonly url: string;

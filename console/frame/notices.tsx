@@ -2,10 +2,10 @@
 
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect } from "preact/hooks";
-import { faultText } from "../../src/client/sentences/faults.ts";
-import { copyText } from "../../src/client/sentences/follower.ts";
-import { withholdSentences } from "../../src/client/sentences/withheld-votes.ts";
-import { idList } from "../../src/client/sentences/words.ts";
+import { faultText } from "../../client/sentences/faults.ts";
+import { copyText } from "../../client/sentences/follower.ts";
+import { withholdSentences } from "../../client/sentences/withheld-votes.ts";
+import { idList } from "../../client/sentences/words.ts";
 import { Heading, Table, Verdict } from "../parts/layout.tsx";
 import { State, Time } from "../parts/text.tsx";
 import { atOffset, here, href, navigate } from "../state/location.ts";

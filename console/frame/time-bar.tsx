@@ -1,7 +1,7 @@
 /** The bar that selects the moment of all screens. Its scale is the offset, so idle hours take no room. */
 
 import { useState } from "preact/hooks";
-import { duration, grouped } from "../../src/client/sentences/words.ts";
+import { duration, grouped } from "../../client/sentences/words.ts";
 import { submitting } from "../parts/layout.tsx";
 import { Mark, State, Time } from "../parts/text.tsx";
 import { isIdle, nowMs } from "../state/activity.ts";

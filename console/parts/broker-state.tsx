@@ -1,7 +1,7 @@
 /** The state of a broker, and what to do while there is none. */
 
-import type { KafkaBroker } from "../../src/client/quorate-client.ts";
-import { brokerState, duration } from "../../src/client/sentences/words.ts";
+import type { KafkaBroker } from "../../client/quorate-client.ts";
+import { brokerState, duration } from "../../client/sentences/words.ts";
 import { atOffset } from "../state/location.ts";
 import { clusterId } from "../state/session.ts";
 import { Command, quoted } from "./commands.tsx";

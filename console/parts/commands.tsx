@@ -1,7 +1,7 @@
 /** Commands to copy. The console changes nothing itself. */
 
 import { useRef, useState } from "preact/hooks";
-import { clusterPath } from "../../src/client/http/cluster-path.ts";
+import { clusterPath } from "../../client/http/cluster-path.ts";
 import { atOffset, baseUrl } from "../state/location.ts";
 import { clusterId, needsToken } from "../state/session.ts";
 import { revealed } from "./hidden-characters.ts";

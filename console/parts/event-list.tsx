@@ -1,10 +1,10 @@
 /** Events of the log as sentences, each of which opens to its records. */
 
 import { useComputed } from "@preact/signals";
-import type { LogRecord } from "../../src/client/quorate-client.ts";
-import type { LogEvent } from "../../src/client/sentences/events.ts";
-import { noteOf } from "../../src/client/sentences/record-phrases.ts";
-import { counted } from "../../src/client/sentences/words.ts";
+import type { LogRecord } from "../../client/quorate-client.ts";
+import type { LogEvent } from "../../client/sentences/events.ts";
+import { noteOf } from "../../client/sentences/record-phrases.ts";
+import { counted } from "../../client/sentences/words.ts";
 import { here, href, integerParam, navigate, topicPath } from "../state/location.ts";
 import type { EventPage } from "../state/log-window.ts";
 import { PAGE_ROWS, useQuery } from "../state/query.ts";

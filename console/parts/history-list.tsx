@@ -1,9 +1,9 @@
 /** The history of a partition, broker or topic: each change with the chain of its causes. */
 
-import type { Listing } from "../../src/client/calls/listing.ts";
-import type { HistoryEntry, KafkaHistory } from "../../src/client/quorate-client.ts";
-import { explainHistory, type HistoryStep } from "../../src/client/sentences/history.ts";
-import { counted } from "../../src/client/sentences/words.ts";
+import type { Listing } from "../../client/calls/listing.ts";
+import type { HistoryEntry, KafkaHistory } from "../../client/quorate-client.ts";
+import { explainHistory, type HistoryStep } from "../../client/sentences/history.ts";
+import { counted } from "../../client/sentences/words.ts";
 import { here, href, integerParam, path } from "../state/location.ts";
 import { MAX_ROWS, type Query, type Read, type Rows, useQuery } from "../state/query.ts";
 import { Section } from "./layout.tsx";

@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
-import { grouped } from "../../src/client/sentences/words.ts";
+import { grouped } from "../../client/sentences/words.ts";
 import { clusterName, here, navigate, param } from "../state/location.ts";
 import { MAX_ROWS, PAGE_ROWS, rowLimit } from "../state/query.ts";
 import { Mark, type Tone } from "./text.tsx";

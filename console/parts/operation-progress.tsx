@@ -1,13 +1,13 @@
 /** The operation that moves replicas: its progress, its current moves, and what blocks it. */
 
-import type { KafkaOperation } from "../../src/client/quorate-client.ts";
+import type { KafkaOperation } from "../../client/quorate-client.ts";
 import {
   hasEnded,
   operationProgress,
   operationTitle,
   rateText,
-} from "../../src/client/sentences/operations.ts";
-import { duration, grouped } from "../../src/client/sentences/words.ts";
+} from "../../client/sentences/operations.ts";
+import { duration, grouped } from "../../client/sentences/words.ts";
 import { href } from "../state/location.ts";
 import { type Read, useQuery } from "../state/query.ts";
 import { api } from "../state/session.ts";

@@ -1,7 +1,7 @@
 /** Partitions with their leader, replicas and health. */
 
-import type { KafkaPartition } from "../../src/client/quorate-client.ts";
-import { idSet } from "../../src/client/sentences/words.ts";
+import type { KafkaPartition } from "../../client/quorate-client.ts";
+import { idSet } from "../../client/sentences/words.ts";
 import { href, topicPath } from "../state/location.ts";
 import { Table } from "./layout.tsx";
 import { PartitionLink, State, type Tone } from "./text.tsx";

@@ -1,8 +1,8 @@
 /** One bar for the replicas and leaders of each broker, grouped by rack. All bars have the same scale. */
 
-import { sleep } from "../../src/client/http/backoff.ts";
-import type { KafkaReplicaCounts } from "../../src/client/quorate-client.ts";
-import { counted, grouped } from "../../src/client/sentences/words.ts";
+import { sleep } from "../../client/http/backoff.ts";
+import type { KafkaReplicaCounts } from "../../client/quorate-client.ts";
+import { counted, grouped } from "../../client/sentences/words.ts";
 import { quickCounts } from "../state/counts.ts";
 import { here, param } from "../state/location.ts";
 import { useQuery } from "../state/query.ts";

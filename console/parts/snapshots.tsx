@@ -1,7 +1,7 @@
 /** The snapshots of the active controller, as moments to look at and to compare. */
 
-import type { KafkaSnapshot, KafkaSnapshotList } from "../../src/client/quorate-client.ts";
-import { grouped } from "../../src/client/sentences/words.ts";
+import type { KafkaSnapshot, KafkaSnapshotList } from "../../client/quorate-client.ts";
+import { grouped } from "../../client/sentences/words.ts";
 import { href } from "../state/location.ts";
 import { type Query, useQuery } from "../state/query.ts";
 import { api, newestOffset } from "../state/session.ts";

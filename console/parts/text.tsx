@@ -1,7 +1,7 @@
 /** Inline elements: times, marks of severity, and links to brokers and partitions. */
 
 import type { ComponentChildren } from "preact";
-import type { Severity } from "../../src/client/sentences/words.ts";
+import type { Severity } from "../../client/sentences/words.ts";
 import { hasRegistry, href, isLocalTime, LIST_PATH, topicPath } from "../state/location.ts";
 import { dateTime, oldestOffset, shownDay, zoneName } from "../state/moment.ts";
 

@@ -1,7 +1,7 @@
 /** The reference of the HTTP API, from its OpenAPI document. It needs no access token. */
 
 import { useEffect, useRef } from "preact/hooks";
-import { clusterParameter } from "../../src/client/http/cluster-path.ts";
+import { clusterParameter } from "../../client/http/cluster-path.ts";
 import { Command, curlAt } from "../parts/commands.tsx";
 import { Empty, Heading, Search, Section } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";

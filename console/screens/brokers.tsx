@@ -1,7 +1,7 @@
 /** All brokers, and one broker with its history and its replicas. */
 
-import type { KafkaBroker } from "../../src/client/quorate-client.ts";
-import { brokerState, counted, grouped } from "../../src/client/sentences/words.ts";
+import type { KafkaBroker } from "../../client/quorate-client.ts";
+import { brokerState, counted, grouped } from "../../client/sentences/words.ts";
 import { ageText, BrokerState, NoBrokers } from "../parts/broker-state.tsx";
 import { Commands, curl, curlRead, kafkaTool, quorate } from "../parts/commands.tsx";
 import { HistorySection, useHistory } from "../parts/history-list.tsx";

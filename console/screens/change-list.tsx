@@ -1,8 +1,8 @@
 /** The items that differ between two offsets, grouped by their type. */
 
-import type { MetadataChange, MetadataItem } from "../../src/client/quorate-client.ts";
-import { describeChange, itemOf } from "../../src/client/sentences/changes.ts";
-import { brokerState, grouped } from "../../src/client/sentences/words.ts";
+import type { MetadataChange, MetadataItem } from "../../client/quorate-client.ts";
+import { describeChange, itemOf } from "../../client/sentences/changes.ts";
+import { brokerState, grouped } from "../../client/sentences/words.ts";
 import { More, Section } from "../parts/layout.tsx";
 import { healthOf } from "../parts/partition-table.tsx";
 import { State, type Tone } from "../parts/text.tsx";

@@ -1,7 +1,7 @@
 /** The clusters of a deployment. Only the registry is read, so no parked cluster wakes. */
 
-import type { RegisteredCluster } from "../../src/client/quorate-client.ts";
-import { counted } from "../../src/client/sentences/words.ts";
+import type { RegisteredCluster } from "../../client/quorate-client.ts";
+import { counted } from "../../client/sentences/words.ts";
 import { Command, Commands, quorate } from "../parts/commands.tsx";
 import { type Column, Empty, Heading, More, Search, Table } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";

@@ -1,7 +1,7 @@
 /** What Compare shows above the differences: the counts at both offsets, and the failures between them. */
 
-import type { KafkaClusterCounts } from "../../src/client/quorate-client.ts";
-import { grouped } from "../../src/client/sentences/words.ts";
+import type { KafkaClusterCounts } from "../../client/quorate-client.ts";
+import { grouped } from "../../client/sentences/words.ts";
 import { Facts, Section } from "../parts/layout.tsx";
 import { OffsetLink, State, Time } from "../parts/text.tsx";
 import { quickCounts, withTotals } from "../state/counts.ts";

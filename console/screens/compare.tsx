@@ -1,14 +1,10 @@
 /** The difference between two moments. */
 
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { sleep } from "../../src/client/http/backoff.ts";
-import type {
-  KafkaLogBatch,
-  MetadataChange,
-  MetadataItem,
-} from "../../src/client/quorate-client.ts";
-import { describeChange } from "../../src/client/sentences/changes.ts";
-import { counted, grouped } from "../../src/client/sentences/words.ts";
+import { sleep } from "../../client/http/backoff.ts";
+import type { KafkaLogBatch, MetadataChange, MetadataItem } from "../../client/quorate-client.ts";
+import { describeChange } from "../../client/sentences/changes.ts";
+import { counted, grouped } from "../../client/sentences/words.ts";
 import { Command, Commands, curl, quorate } from "../parts/commands.tsx";
 import { Empty, Heading, Search, submitting } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";

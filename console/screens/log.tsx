@@ -1,6 +1,6 @@
 /** The metadata log, newest first: as sentences or as records. */
 
-import type { LogFilter } from "../../src/client/quorate-client.ts";
+import type { LogFilter } from "../../client/quorate-client.ts";
 import { Commands, curl, quorate, quoted } from "../parts/commands.tsx";
 import { EventList, isEventInUse, RecordList } from "../parts/event-list.tsx";
 import { Empty, Heading, Search, Tabs } from "../parts/layout.tsx";

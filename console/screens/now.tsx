@@ -1,8 +1,8 @@
 /** The first screen: is the cluster healthy, which controller leads, and what has just happened? */
 
-import type { KafkaBroker, KafkaClusterCounts } from "../../src/client/quorate-client.ts";
-import { explainLeader } from "../../src/client/sentences/history.ts";
-import { counted, grouped, idList } from "../../src/client/sentences/words.ts";
+import type { KafkaBroker, KafkaClusterCounts } from "../../client/quorate-client.ts";
+import { explainLeader } from "../../client/sentences/history.ts";
+import { counted, grouped, idList } from "../../client/sentences/words.ts";
 import { NoBrokers } from "../parts/broker-state.tsx";
 import { Commands, curl, kafkaTool, quorate } from "../parts/commands.tsx";
 import { EventList, isEventInUse } from "../parts/event-list.tsx";

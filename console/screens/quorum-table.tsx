@@ -1,8 +1,8 @@
 /** Controllers and brokers as replicas of the metadata log. */
 
-import type { KafkaBroker, KafkaQuorum, QuorumReplica } from "../../src/client/quorate-client.ts";
-import { joiningNodes } from "../../src/client/sentences/voters.ts";
-import { brokerState, counted, grouped } from "../../src/client/sentences/words.ts";
+import type { KafkaBroker, KafkaQuorum, QuorumReplica } from "../../client/quorate-client.ts";
+import { joiningNodes } from "../../client/sentences/voters.ts";
+import { brokerState, counted, grouped } from "../../client/sentences/words.ts";
 import { ageText, SILENT_AFTER_MS } from "../parts/broker-state.tsx";
 import { Table } from "../parts/layout.tsx";
 import { BrokerLink, State } from "../parts/text.tsx";

@@ -1,6 +1,6 @@
 /** One topic: its partitions, its own configs and its history. */
 
-import { configText, counted, factorText } from "../../src/client/sentences/words.ts";
+import { configText, counted, factorText } from "../../client/sentences/words.ts";
 import { Commands, curl, curlRead, kafkaTool, quoted } from "../parts/commands.tsx";
 import { HistorySection, useHistory } from "../parts/history-list.tsx";
 import { Facts, Heading, More, Section, submitting } from "../parts/layout.tsx";

@@ -1,7 +1,7 @@
 /** All topics, and the partitions that are in an unhealthy state. */
 
-import type { KafkaPartition } from "../../src/client/quorate-client.ts";
-import { counted, factorText, grouped } from "../../src/client/sentences/words.ts";
+import type { KafkaPartition } from "../../client/quorate-client.ts";
+import { counted, factorText, grouped } from "../../client/sentences/words.ts";
 import { Command, Commands, curl, curlRead, kafkaTool, quorate } from "../parts/commands.tsx";
 import {
   Empty,

@@ -1,8 +1,8 @@
 /** A guided exercise. Each step has a command, and is done when the log contains its event. */
 
 import type { ComponentChildren } from "preact";
-import type { KafkaSnapshotList } from "../../src/client/quorate-client.ts";
-import type { LogEvent } from "../../src/client/sentences/events.ts";
+import type { KafkaSnapshotList } from "../../client/quorate-client.ts";
+import type { LogEvent } from "../../client/sentences/events.ts";
 import { JoinCommands } from "../parts/broker-state.tsx";
 import { Command, curl } from "../parts/commands.tsx";
 import { Empty, Heading } from "../parts/layout.tsx";

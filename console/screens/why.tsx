@@ -1,8 +1,8 @@
 /** One partition: why it has its leader, and each change before. */
 
-import type { KafkaPartition } from "../../src/client/quorate-client.ts";
-import { explainChoice, explainLeader, nextStepOf } from "../../src/client/sentences/history.ts";
-import { idSet } from "../../src/client/sentences/words.ts";
+import type { KafkaPartition } from "../../client/quorate-client.ts";
+import { explainChoice, explainLeader, nextStepOf } from "../../client/sentences/history.ts";
+import { idSet } from "../../client/sentences/words.ts";
 import { Commands, curl, curlRead, kafkaTool, quorate, quoted } from "../parts/commands.tsx";
 import { HistorySection, useHistory } from "../parts/history-list.tsx";
 import { Facts, Heading, Verdict } from "../parts/layout.tsx";

@@ -3,8 +3,8 @@
  * topics and partitions. No screen waits for that.
  */
 
-import { sleep } from "../../src/client/http/backoff.ts";
-import type { KafkaClusterCounts } from "../../src/client/quorate-client.ts";
+import { sleep } from "../../client/http/backoff.ts";
+import type { KafkaClusterCounts } from "../../client/quorate-client.ts";
 import { whenActive } from "./activity.ts";
 import type { Read } from "./query.ts";
 import { api } from "./session.ts";

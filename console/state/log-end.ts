@@ -4,7 +4,7 @@
  */
 
 import { effect } from "@preact/signals";
-import { sleep } from "../../src/client/http/backoff.ts";
+import { sleep } from "../../client/http/backoff.ts";
 import { isActive } from "./activity.ts";
 import { baseUrl } from "./location.ts";
 import { api, clusterId, newestOffset, noteOffset, principal, statusOf } from "./session.ts";

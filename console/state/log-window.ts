@@ -1,9 +1,9 @@
 /** A range of the log as events. It grows backwards until it has enough of them, and forwards as records are committed. */
 
 import { useMemo } from "preact/hooks";
-import { sleep } from "../../src/client/http/backoff.ts";
-import type { LogFilter } from "../../src/client/quorate-client.ts";
-import { EventCollector, type LogEvent } from "../../src/client/sentences/events.ts";
+import { sleep } from "../../client/http/backoff.ts";
+import type { LogFilter } from "../../client/quorate-client.ts";
+import { EventCollector, type LogEvent } from "../../client/sentences/events.ts";
 import { whenActive } from "./activity.ts";
 import { atOffset } from "./location.ts";
 import { type Query, useQuery } from "./query.ts";

@@ -1,6 +1,6 @@
 /** The elections and broker failures that the time bar marks and Compare lists. */
 
-import { brokerEventOf } from "../../src/client/sentences/causes.ts";
+import { brokerEventOf } from "../../client/sentences/causes.ts";
 import type { Read } from "./query.ts";
 import { api } from "./session.ts";
 

@@ -1,7 +1,7 @@
 /** Moments in the log: reads them from text, steps between them, and formats their times. */
 
 import { computed, signal } from "@preact/signals";
-import type { KafkaLogBatch } from "../../src/client/quorate-client.ts";
+import type { KafkaLogBatch } from "../../client/quorate-client.ts";
 import { nowMs } from "./activity.ts";
 import { atOffset, here, isLocalTime, navigate } from "./location.ts";
 import { api, newestOffset } from "./session.ts";

@@ -2,9 +2,9 @@
 
 import { signal } from "@preact/signals";
 import { useLayoutEffect, useState } from "preact/hooks";
-import type { ApiResponse } from "../../src/client/http/api-response.ts";
-import { sleep } from "../../src/client/http/backoff.ts";
-import { QuorateError } from "../../src/client/http/quorate-error.ts";
+import type { ApiResponse } from "../../client/http/api-response.ts";
+import { sleep } from "../../client/http/backoff.ts";
+import { QuorateError } from "../../client/http/quorate-error.ts";
 import { whenActive } from "./activity.ts";
 import { atOffset, integerParam } from "./location.ts";
 import { newestOffset } from "./session.ts";

@@ -1,9 +1,9 @@
 /** The connection to the gateway: cluster id, access token and client. */
 
 import { signal } from "@preact/signals";
-import { sleep } from "../../src/client/http/backoff.ts";
-import { QuorateError } from "../../src/client/http/quorate-error.ts";
-import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { sleep } from "../../client/http/backoff.ts";
+import { QuorateError } from "../../client/http/quorate-error.ts";
+import { QuorateClient } from "../../client/quorate-client.ts";
 import { whenActive } from "./activity.ts";
 import { baseUrl, isList } from "./location.ts";
 import { stored } from "./preferences.ts";

@@ -1,13 +1,13 @@
 /** Polls the state of each controller, which is available without a leader. */
 
 import { computed, signal } from "@preact/signals";
-import { sleep } from "../../src/client/http/backoff.ts";
-import type { KafkaQuorumMemberList } from "../../src/client/quorate-client.ts";
+import { sleep } from "../../client/http/backoff.ts";
+import type { KafkaQuorumMemberList } from "../../client/quorate-client.ts";
 import {
   faultsOfMembers,
   faultsOfMetrics,
   type NamedFault,
-} from "../../src/client/sentences/faults.ts";
+} from "../../client/sentences/faults.ts";
 import { whenActive } from "./activity.ts";
 import { path } from "./location.ts";
 import { isQuorumDown } from "./query.ts";

@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 // In your own project, import from "quorate/client".
-import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { QuorateClient } from "../../client/quorate-client.ts";
 
 const BROKER_ID = 100;
 const HEARTBEAT_INTERVAL_MS = 2000;

@@ -2,7 +2,7 @@
 // bootstrap servers. So a port stays open after the removal of its voter, and leads to the other voters in turn.
 
 import { createServer, type Server, type Socket } from "node:net";
-import { LOOPBACK } from "../network/ports.ts";
+import { LOOPBACK } from "../ports.ts";
 
 interface OpenPort {
   readonly server: Server;

@@ -1,7 +1,7 @@
 // `quorate bridge`: runs beside brokers. It listens on one TCP port per controller and forwards each
 // connection over a WebSocket to that controller, with backpressure in both directions.
 
-import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
 import { isBrokerPrincipal } from "../../src/controller/authorization/broker-principal.ts";
 import { printable } from "../output/table.ts";
 import { BridgePorts } from "./bridge-ports.ts";

@@ -1,6 +1,6 @@
 // The addresses of the controllers, as the gateway describes them.
 
-import type { KafkaQuorum } from "../../src/client/generated/types.ts";
+import type { KafkaQuorum } from "../../client/generated/types.ts";
 import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
 
 /** The addresses at which brokers connect to the controllers. */

@@ -1,10 +1,10 @@
 // Keeps the ports of a bridge up to date. It reads the voters only on a sign of a change, because Cloudflare bills each request.
 
 import { setTimeout as wait } from "node:timers/promises";
-import type { KafkaQuorum } from "../../src/client/generated/types.ts";
-import { QuorateError } from "../../src/client/http/quorate-error.ts";
-import type { QuorateClient } from "../../src/client/quorate-client.ts";
-import { LOOPBACK } from "../network/ports.ts";
+import type { KafkaQuorum } from "../../client/generated/types.ts";
+import { QuorateError } from "../../client/http/quorate-error.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
+import { LOOPBACK } from "../ports.ts";
 import type { Bridge } from "./bridge.ts";
 import { bootstrapEndpointsOf, endpointsOf } from "./endpoints.ts";
 

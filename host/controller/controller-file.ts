@@ -5,6 +5,14 @@ import { hostname } from "node:os";
 import { resolve } from "node:path";
 import { canonicalIp } from "../../src/base/ip-address.ts";
 import type { FormatDocument } from "../../src/controller/api/format-document.ts";
+import {
+  DEFAULT_ADMIN_PRINCIPAL,
+  superUsersProblem,
+} from "../../src/controller/config/administrator.ts";
+import {
+  type ControllerConfig,
+  controllerConfig,
+} from "../../src/controller/config/controller-config.ts";
 import { hasEffect } from "../../src/controller/properties/ignored-properties.ts";
 import type { Properties } from "../../src/controller/properties/listeners.ts";
 import {
@@ -15,14 +23,6 @@ import {
 } from "../../src/controller/properties/node-config.ts";
 import { missingJaasWarnings } from "../../src/controller/properties/sasl-config.ts";
 import { VOTER_PRINCIPALS_PROPERTY } from "../../src/controller/properties/voter-principals.ts";
-import {
-  DEFAULT_ADMIN_PRINCIPAL,
-  superUsersProblem,
-} from "../../src/controller/quorum/administrator.ts";
-import {
-  type ControllerConfig,
-  controllerConfig,
-} from "../../src/controller/quorum/controller-config.ts";
 import { isSameAddress } from "../../src/raft/membership/peer-endpoints.ts";
 import { parseProperties } from "../../src/state/java/java-properties.ts";
 import {

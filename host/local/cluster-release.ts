@@ -7,7 +7,7 @@ import { FrameSplitter, PREFIX_BYTES } from "../../src/protocol/frame-splitter.t
 import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
 import { resolveFormat } from "../../src/state/features/format-levels.ts";
 import { levelName, METADATA_FEATURE } from "../../src/state/features/metadata-version.ts";
-import { LOOPBACK } from "../network/ports.ts";
+import { LOOPBACK } from "../ports.ts";
 
 /** The first version of ApiVersions with finalized features. */
 const VERSION = 3;

@@ -1,9 +1,9 @@
 // Opens the cluster through the gateway: creates it on the first start, and reads its id on later ones.
 
-import { QuorateError } from "../../src/client/http/quorate-error.ts";
-import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { QuorateError } from "../../client/http/quorate-error.ts";
+import { QuorateClient } from "../../client/quorate-client.ts";
 import { tokenText } from "../../src/controller/api/access-token-text.ts";
-import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/quorum/administrator.ts";
+import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/config/administrator.ts";
 import { firstAccessToken } from "../../workers/gateway/auth/bootstrap.ts";
 import type { BootstrapToken } from "../storage/secrets/local-access.ts";
 

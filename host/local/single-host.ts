@@ -1,9 +1,9 @@
 // `quorate start` without `--processes`: keeps one workerd process with all controllers running.
 
 import { readCreatedPort } from "../storage/data/created-port.ts";
+import { databaseOf, singleFolder } from "../storage/databases/controller-databases.ts";
 import { lossOf } from "../storage/databases/quarantine.ts";
 import { watchClock } from "../workerd/clock-watch.ts";
-import { databaseOf, singleFolder } from "../workerd/controller-databases.ts";
 import { lostMajorityMessage } from "../workerd/recoveries.ts";
 import { startSingleProcess } from "../workerd/single-process.ts";
 import { DATABASE_MISSING, unsupportedStorageIn } from "../workerd/storage-guard.ts";

@@ -1,9 +1,9 @@
 // What `quorate start` prints when the quorum is ready.
 
 import { resolve } from "node:path";
-import { clusterPath } from "../../src/client/http/cluster-path.ts";
+import { clusterPath } from "../../client/http/cluster-path.ts";
 import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
-import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/quorum/administrator.ts";
+import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/config/administrator.ts";
 import { describeBroker, TIMEOUT_ADVICE } from "../output/broker-properties.ts";
 import { printable } from "../output/table.ts";
 import { DEMO_DATA } from "./demo/demo.ts";

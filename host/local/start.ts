@@ -2,9 +2,10 @@
 
 import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { join } from "node:path";
-import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { QuorateClient } from "../../client/quorate-client.ts";
 import { isAuthenticationRequired } from "../../workers/gateway/auth/access.ts";
-import { checkPortsFree, LOOPBACK } from "../network/ports.ts";
+import { parseEvent } from "../output/log-event.ts";
+import { checkPortsFree, LOOPBACK } from "../ports.ts";
 import { controllerIdsOf, writeControllerIds } from "../storage/data/controller-ids.ts";
 import {
   checkUnknownPort,
@@ -19,15 +20,14 @@ import {
   checkProtection,
   recordProtection,
 } from "../storage/data/start-properties.ts";
-import { localProperties, openBootstrapToken } from "../storage/secrets/local-access.ts";
 import {
   launchedDirectory,
   processesFolder,
+  STORAGE_FOLDER,
   singleFolder,
-} from "../workerd/controller-databases.ts";
-import { STORAGE_FOLDER } from "../workerd/process-config.ts";
+} from "../storage/databases/controller-databases.ts";
+import { localProperties, openBootstrapToken } from "../storage/secrets/local-access.ts";
 import { checkLevel, levelOfRelease } from "./cluster-release.ts";
-import { ControllerOutput, type PrintEvent } from "./controller-output.ts";
 import { startDemo } from "./demo/demo.ts";
 import { DEMO_PROPERTIES } from "./demo/demo-cluster.ts";
 import { DEMO_RACKS } from "./demo/demo-metadata.ts";
@@ -36,6 +36,41 @@ import { launchControllers } from "./launcher.ts";
 import { lostClusterMessage } from "./open-cluster.ts";
 import { startSingleHost } from "./single-host.ts";
 import { describeQuorum, describeToken } from "./start-output.ts";
+
+/** Prints a line of the log. `receivedAt` is set for a line that is printed later than it has arrived. */
+export type PrintEvent = (line: string, receivedAt?: Date) => void;
+
+export class ControllerOutput {
+  readonly #print: PrintEvent;
+  readonly #rejected = Promise.withResolvers<string>();
+  /** Null once lines are printed as they arrive. */
+  #held: { readonly line: string; readonly receivedAt: Date }[] | null = [];
+  /** Why the active controller has rejected the properties; null unless it has. */
+  rejection: string | null = null;
+
+  constructor(print: PrintEvent) {
+    this.#print = print;
+  }
+
+  /** Resolves with `rejection`. */
+  get rejected(): Promise<string> {
+    return this.#rejected.promise;
+  }
+
+  add(line: string): void {
+    if (line.startsWith('{"event":"configuration-rejected"')) {
+      this.rejection = String(parseEvent(line)?.reason);
+      this.#rejected.resolve(this.rejection);
+    } else if (this.#held === null) this.#print(line);
+    else this.#held.push({ line, receivedAt: new Date() });
+  }
+
+  /** Prints the lines so far, and further ones as they arrive. */
+  release(): void {
+    for (const { line, receivedAt } of this.#held ?? []) this.#print(line, receivedAt);
+    this.#held = null;
+  }
+}
 
 /** The options of `quorate start`. */
 export interface StartOptions {

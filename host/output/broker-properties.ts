@@ -1,7 +1,7 @@
 // The configuration of an Apache Kafka broker that uses this quorum.
 
 import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
-import { LOOPBACK } from "../network/ports.ts";
+import { LOOPBACK } from "../ports.ts";
 import { printable } from "./table.ts";
 
 const FIRST_NODE_ID = 11;

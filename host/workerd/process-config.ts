@@ -2,6 +2,7 @@
 
 import { resolve } from "node:path";
 import type { KafkaSocketProps } from "../../workers/bindings/env.ts";
+import { STORAGE_FOLDER, UNIQUE_KEY } from "../storage/databases/controller-databases.ts";
 
 /** The behaviour of the runtime, as in wrangler.toml, with the field names of workerd and Miniflare. */
 export const COMPATIBILITY = {
@@ -11,12 +12,6 @@ export const COMPATIBILITY = {
 
 /** The file with the Worker's source, in the folder of the configuration. */
 export const WORKER_FILE = "worker.js";
-
-/** The folder of the databases, in the folder of the process. */
-export const STORAGE_FOLDER = "storage";
-
-/** Part of the names of the database files. A change would make the databases of existing clusters unreachable. */
-export const UNIQUE_KEY = "quorate-controller";
 
 /** The variable that says, by controller id, why a database was replaced with an empty one. It can change at each start. */
 export const LOST_STORAGE = "LOST_STORAGE";

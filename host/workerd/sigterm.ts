@@ -3,7 +3,7 @@
 
 import type { ChildProcess } from "node:child_process";
 import { connect, type Socket } from "node:net";
-import { LOOPBACK } from "../network/ports.ts";
+import { LOOPBACK } from "../ports.ts";
 
 const RECONNECT_MS = 50;
 /** The time in which a process that has received SIGTERM can finish requests. */

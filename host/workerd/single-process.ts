@@ -2,7 +2,7 @@
 
 import { resolve } from "node:path";
 import { builtWorker } from "#worker";
-import { LOOPBACK, wake } from "../network/ports.ts";
+import { LOOPBACK, wake } from "../ports.ts";
 import { localProperties } from "../storage/secrets/local-access.ts";
 import { DELEGATION_SECRET_PROPERTY, isSecretProperty } from "../storage/secrets/secret-sources.ts";
 import { kafkaService, quoted, workerdConfig } from "./process-config.ts";

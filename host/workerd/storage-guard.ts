@@ -7,6 +7,7 @@ import { basename, dirname, join } from "node:path";
 import { logJson } from "../../src/base/log-json.ts";
 import type { Salvaged } from "../../src/controller/node-event.ts";
 import { type LogEvent, parseEvent } from "../output/log-event.ts";
+import { databaseOf } from "../storage/databases/controller-databases.ts";
 import { databaseDamage } from "../storage/databases/database-damage.ts";
 import {
   completeQuarantine,
@@ -18,7 +19,6 @@ import {
 } from "../storage/databases/quarantine.ts";
 import { salvage } from "../storage/databases/salvage.ts";
 import { hasEveryCommit, mergeWriteAheadLog } from "../storage/databases/write-ahead-log.ts";
-import { databaseOf } from "./controller-databases.ts";
 import { type DatabaseFailure, DatabaseFailures } from "./database-failures.ts";
 import { IS_STORAGE_COMPLETE, LOST_STORAGE, QUARANTINED_LOGS, SALVAGED } from "./process-config.ts";
 import type { VoterConditions } from "./recoveries.ts";

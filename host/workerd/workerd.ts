@@ -6,13 +6,14 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import type { Readable } from "node:stream";
-import { LOOPBACK } from "../network/ports.ts";
+import { LOOPBACK } from "../ports.ts";
+import { STORAGE_FOLDER } from "../storage/databases/controller-databases.ts";
 import {
   createPrivateFolder,
   withPrivateUmask,
   writePrivateFile,
 } from "../storage/secrets/private-files.ts";
-import { STORAGE_FOLDER, WORKER_FILE } from "./process-config.ts";
+import { WORKER_FILE } from "./process-config.ts";
 import type { VoterConditions } from "./recoveries.ts";
 import { RepeatedWarnings } from "./repeated-warnings.ts";
 import { type HttpSocket, hasExited, watchExit } from "./sigterm.ts";

@@ -5,6 +5,9 @@ import { allocateBytes } from "./byte-slab.ts";
 import type { Prng } from "./prng.ts";
 import { writeUint48 } from "./uint48.ts";
 
+/** The name of the topic whose only partition is the metadata log. */
+export const METADATA_TOPIC = "__cluster_metadata";
+
 /** The 22-character text of a UUID, as Kafka prints it. */
 export type Uuid = string;
 

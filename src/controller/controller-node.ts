@@ -13,6 +13,7 @@ import type { RaftEffect, SendOrder } from "../raft/raft-outbox.ts";
 import { endOf } from "../raft/storage/raft-log.ts";
 import type { ApiRequest } from "./api/api.ts";
 import type { FormatDocument } from "./api/format-document.ts";
+import { type ControllerConfig, controllerConfig } from "./config/controller-config.ts";
 import { type BuildOptions, type ControllerParts, createParts } from "./controller-parts.ts";
 import { CloneWatch } from "./health/clone-watch.ts";
 import { Faults } from "./health/faults.ts";
@@ -38,11 +39,10 @@ import { NodeOutbox } from "./node-outbox.ts";
 import { NodeStorage } from "./node-storage.ts";
 import { type Database, type NodeStores, sqlDatabase } from "./node-stores.ts";
 import { PeerCalls } from "./peer-calls.ts";
-import { type ControllerConfig, controllerConfig } from "./quorum/controller-config.ts";
-import { ControllerMetrics } from "./quorum/controller-metrics.ts";
-import { EventLog } from "./quorum/event-log.ts";
 import { receiverId } from "./quorum/hosted-quorum.ts";
 import type { Responder } from "./quorum/responder.ts";
+import { ControllerMetrics } from "./reporting/controller-metrics.ts";
+import { EventLog } from "./reporting/event-log.ts";
 import { generationOf, identityOf, QuorumOrigin } from "./restore/generation.ts";
 import { SnapshotUpload } from "./snapshot-upload.ts";
 
@@ -196,7 +196,7 @@ export class QuorumNode implements OpenNode {
     const early = this.#outbox.takeBeforeWrite();
     if (early.length > 0) sendBeforeWrite?.(early);
     this.#opened?.stores.log.flush();
-    this.#parts?.maintenance.settle(nowMs);
+    this.#parts?.storageTasks.settle(nowMs);
     this.#parts?.brokerWatch.settle(nowMs);
     this.#peerWatch.settle(nowMs);
     this.#outbox.pushLogLines(this.#events, this.#parts, nowMs);
@@ -242,9 +242,9 @@ export class QuorumNode implements OpenNode {
         this.#connections.nextDeadlineMs(),
       );
     }
-    const { maintenance, replica, log, leadership, scheduler, calls } = this.#parts;
+    const { storageTasks, replica, log, leadership, scheduler, calls } = this.#parts;
     return Math.min(
-      maintenance.nextDeadlineMs(),
+      storageTasks.nextDeadlineMs(),
       replica.nextDeadlineMs(),
       this.#parts.storageWatch.nextDeadlineMs(),
       this.#parts.clock.nextDeadlineMs(),
@@ -259,8 +259,8 @@ export class QuorumNode implements OpenNode {
 
   #onDeadline(nowMs: number): void {
     if (this.#parts === null) return;
-    const { maintenance, log, leadership, scheduler } = this.#parts;
-    maintenance.onDeadline(nowMs);
+    const { storageTasks, log, leadership, scheduler } = this.#parts;
+    storageTasks.onDeadline(nowMs);
     log.onDeadline(nowMs);
     leadership.active?.onDeadline(nowMs);
     scheduler.onDeadline();

@@ -16,6 +16,9 @@ import { Leadership } from "./active/leadership.ts";
 import type { FormatDocument } from "./api/format-document.ts";
 import { ApiAuthentication } from "./authorization/api-authentication.ts";
 import { Callers } from "./authorization/callers.ts";
+import type { ControllerConfig } from "./config/controller-config.ts";
+import { membershipOf } from "./config/membership.ts";
+import type { Settings } from "./config/settings.ts";
 import { ApacheLeader } from "./following/apache-leader.ts";
 import { Following } from "./following/following.ts";
 import { BrokerWatch } from "./health/broker-watch.ts";
@@ -29,22 +32,19 @@ import { StorageWatch } from "./health/storage-watch.ts";
 import { ApiCalls } from "./http/api-calls.ts";
 import { serveIdentity } from "./membership/identity-check.ts";
 import { OwnMembership } from "./membership/own-membership.ts";
+import { ApplyingLog } from "./metadata/applying-log.ts";
+import { LocalMetadata } from "./metadata/local-metadata.ts";
 import type { NodeStores } from "./node-stores.ts";
-import { ApplyingLog } from "./quorum/applying-log.ts";
-import { AuditLog } from "./quorum/audit-log.ts";
-import type { ControllerConfig } from "./quorum/controller-config.ts";
-import type { ControllerMetrics } from "./quorum/controller-metrics.ts";
-import { DenialLog } from "./quorum/denial-log.ts";
 import { ElectionHistory } from "./quorum/election-history.ts";
-import type { EventLog } from "./quorum/event-log.ts";
 import { isHosted } from "./quorum/hosted-quorum.ts";
-import { LocalMetadata } from "./quorum/local-metadata.ts";
-import { membershipOf } from "./quorum/membership.ts";
-import { Scheduler } from "./quorum/scheduler.ts";
-import type { Settings } from "./quorum/settings.ts";
+import { AuditLog } from "./reporting/audit-log.ts";
+import type { ControllerMetrics } from "./reporting/controller-metrics.ts";
+import { DenialLog } from "./reporting/denial-log.ts";
+import type { EventLog } from "./reporting/event-log.ts";
 import { RequestDispatcher } from "./requests/request-dispatcher.ts";
 import type { QuorumOrigin } from "./restore/generation.ts";
-import { Maintenance } from "./storage/maintenance.ts";
+import { Scheduler } from "./scheduling/scheduler.ts";
+import { StorageTasks } from "./storage/storage-tasks.ts";
 import { Verification } from "./verification/verification.ts";
 
 export interface BuildOptions {
@@ -117,7 +117,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     { ...core, controllerId, intervalMs: config.verifyIntervalMs, stores, state, snapshots },
     nowMs,
   );
-  const maintenance = new Maintenance(
+  const storageTasks = new StorageTasks(
     { ...core, config: config.snapshots, log: stores.log, state, snapshots, guard, verification },
     nowMs,
   );
@@ -132,7 +132,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     callers,
     authentication,
     dispatcher,
-    maintenance,
+    storageTasks,
     elections,
     verification,
     clones: options.clones,

@@ -6,9 +6,9 @@ import { resolveFormat } from "../state/features/format-levels.ts";
 import type { ApiReply, ApiRequest } from "./api/api.ts";
 import type { FormatDocument } from "./api/format-document.ts";
 import { isBrokerPrincipal } from "./authorization/broker-principal.ts";
+import { superUsersProblem } from "./config/administrator.ts";
+import type { ControllerConfig } from "./config/controller-config.ts";
 import type { NodeStores } from "./node-stores.ts";
-import { superUsersProblem } from "./quorum/administrator.ts";
-import type { ControllerConfig } from "./quorum/controller-config.ts";
 
 interface FormatOptions {
   readonly controllerId: number;

@@ -7,16 +7,16 @@ import type { ApiReply, ApiRequest } from "./api/api.ts";
 import { RECOVERING } from "./api/controller-facts.ts";
 import type { ControllerStatus } from "./api/controller-status.ts";
 import type { FormatDocument } from "./api/format-document.ts";
+import type { ControllerConfig } from "./config/controller-config.ts";
 import type { ControllerParts } from "./controller-parts.ts";
 import { formatController, refused, resolveLevels } from "./formatting.ts";
 import type { Faults } from "./health/faults.ts";
 import type { QuorumCall } from "./http/api-calls.ts";
 import type { NodeStorage } from "./node-storage.ts";
 import type { NodeStores } from "./node-stores.ts";
-import type { ControllerConfig } from "./quorum/controller-config.ts";
-import type { ControllerMetrics } from "./quorum/controller-metrics.ts";
 import { voterEndpoints } from "./quorum/quorum-description.ts";
 import { readMetrics } from "./read-metrics.ts";
+import type { ControllerMetrics } from "./reporting/controller-metrics.ts";
 import type { SnapshotUpload } from "./snapshot-upload.ts";
 
 export interface OpenStores {
@@ -153,7 +153,7 @@ export class NodeCalls {
     const { controllerId, metrics, connections } = this.#node;
     const parts = this.#node.parts();
     const read = (): ApiReply => {
-      const storage = parts?.maintenance.facts(nowMs) ?? null;
+      const storage = parts?.storageTasks.facts(nowMs) ?? null;
       const facts = readMetrics({ parts, storage, metrics, connections: connections.size }, nowMs);
       return { kind: "metrics", controllerId, facts };
     };

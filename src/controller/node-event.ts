@@ -28,7 +28,7 @@ import type { PeerCall } from "./health/peer-messages.ts";
 import type { PeerProblem } from "./health/peer-watch.ts";
 import type { ConnectionSource } from "./kafka/kafka-connection.ts";
 import type { PeerSoftware } from "./quorum/apache-peers.ts";
-import type { LogFields } from "./quorum/event-lines.ts";
+import type { LogFields } from "./reporting/event-lines.ts";
 
 /** A call of the gateway: any object that can be cloned (structured clone). */
 export type GatewayCall = unknown;

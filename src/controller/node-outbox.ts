@@ -2,9 +2,9 @@
 
 import type { KafkaConnection } from "./kafka/kafka-connection.ts";
 import type { EarlyReply, NodeEffect } from "./node-event.ts";
-import type { AuditLog } from "./quorum/audit-log.ts";
-import type { DenialLog } from "./quorum/denial-log.ts";
-import type { EventLog } from "./quorum/event-log.ts";
+import type { AuditLog } from "./reporting/audit-log.ts";
+import type { DenialLog } from "./reporting/denial-log.ts";
+import type { EventLog } from "./reporting/event-log.ts";
 
 export class NodeOutbox {
   #effects: NodeEffect[] = [];

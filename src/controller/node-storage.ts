@@ -6,6 +6,7 @@ import { endOf } from "../raft/storage/raft-log.ts";
 import { Snapshots } from "../raft/storage/snapshots.ts";
 import type { FaultName } from "./api/faults.ts";
 import type { FormatDocument } from "./api/format-document.ts";
+import type { ControllerConfig } from "./config/controller-config.ts";
 import { formatController } from "./formatting.ts";
 import type { CloneWatch } from "./health/clone-watch.ts";
 import type { Faults } from "./health/faults.ts";
@@ -13,7 +14,6 @@ import type { PeerMessages } from "./health/peer-messages.ts";
 import { Recovery, type Remains } from "./health/recovery.ts";
 import type { Salvaged } from "./node-event.ts";
 import type { Database, NodeStores } from "./node-stores.ts";
-import type { ControllerConfig } from "./quorum/controller-config.ts";
 
 const FAULT_OF_PART: Readonly<Record<StoragePart, FaultName>> = {
   state: "state-damaged",

@@ -18,10 +18,10 @@ import {
 } from "../raft/kafka-substitutes.ts";
 import type { PeerApi, RaftEffect } from "../raft/raft-outbox.ts";
 import type { Replica } from "../raft/replica.ts";
+import type { Settings } from "./config/settings.ts";
 import type { UnaddressedCall } from "./health/peer-messages.ts";
 import type { NodeEvent } from "./node-event.ts";
 import type { ApachePeers } from "./quorum/apache-peers.ts";
-import type { Settings } from "./quorum/settings.ts";
 
 type PeerResponse = Extract<NodeEvent, { kind: "peer-response" }>;
 type Call = Exclude<RaftEffect, { kind: "reply" }>;

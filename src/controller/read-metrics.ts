@@ -19,15 +19,15 @@ import {
 } from "./api/controller-facts.ts";
 import { isStalled } from "./api/operations.ts";
 import type { StorageFacts } from "./api/snapshots.ts";
+import type { Settings } from "./config/settings.ts";
 import type { Following } from "./following/following.ts";
 import type { QuorumClock } from "./health/quorum-clock.ts";
 import type { ApiCalls } from "./http/api-calls.ts";
-import type { ControllerMetrics } from "./quorum/controller-metrics.ts";
-import type { LocalMetadata } from "./quorum/local-metadata.ts";
+import type { LocalMetadata } from "./metadata/local-metadata.ts";
 import type { QuorumParts } from "./quorum/quorum-description.ts";
 import { describeQuorumForApi } from "./quorum/quorum-description.ts";
-import type { SampledStat } from "./quorum/sampled-stat.ts";
-import type { Settings } from "./quorum/settings.ts";
+import type { ControllerMetrics } from "./reporting/controller-metrics.ts";
+import type { SampledStat } from "./reporting/sampled-stat.ts";
 
 interface MetricsParts extends QuorumParts {
   readonly settings: Settings;

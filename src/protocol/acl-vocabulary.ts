@@ -13,7 +13,7 @@ export const ResourceType = {
 
 export const PatternType = { ANY: 1, MATCH: 2, LITERAL: 3, PREFIXED: 4 } as const;
 
-export const Operation = {
+export const AclOperation = {
   ANY: 1,
   ALL: 2,
   READ: 3,

@@ -3,132 +3,99 @@
 import {
   allocateProducerIdsRequest,
   allocateProducerIdsResponse,
-} from "./messages/brokers/allocate-producer-ids.ts";
-import {
   brokerHeartbeatRequest,
   brokerHeartbeatResponse,
-} from "./messages/brokers/broker-heartbeat.ts";
-import {
   brokerRegistrationRequest,
   brokerRegistrationResponse,
-} from "./messages/brokers/broker-registration.ts";
-import {
   controllerRegistrationRequest,
   controllerRegistrationResponse,
-} from "./messages/brokers/controller-registration.ts";
-import {
   unregisterBrokerRequest,
   unregisterBrokerResponse,
-} from "./messages/brokers/unregister-broker.ts";
-import {
   unregisterControllerRequest,
   unregisterControllerResponse,
-} from "./messages/brokers/unregister-controller.ts";
+} from "./messages/brokers.ts";
 import {
   alterClientQuotasRequest,
   alterClientQuotasResponse,
-} from "./messages/configs/alter-client-quotas.ts";
-import { alterConfigsRequest, alterConfigsResponse } from "./messages/configs/alter-configs.ts";
-import {
+  alterConfigsRequest,
+  alterConfigsResponse,
   describeConfigsRequest,
   describeConfigsResponse,
-} from "./messages/configs/describe-configs.ts";
-import {
   incrementalAlterConfigsRequest,
   incrementalAlterConfigsResponse,
-} from "./messages/configs/incremental-alter-configs.ts";
-import {
   updateFeaturesRequest,
   updateFeaturesResponse,
-} from "./messages/configs/update-features.ts";
-import { apiVersionsRequest, apiVersionsResponse } from "./messages/connection/api-versions.ts";
+} from "./messages/configs.ts";
 import {
+  apiVersionsRequest,
+  apiVersionsResponse,
   describeClusterRequest,
   describeClusterResponse,
-} from "./messages/connection/describe-cluster.ts";
-import { envelopeRequest, envelopeResponse } from "./messages/connection/envelope.ts";
-import {
+  envelopeRequest,
+  envelopeResponse,
   saslAuthenticateRequest,
   saslAuthenticateResponse,
-} from "./messages/connection/sasl-authenticate.ts";
-import {
   saslHandshakeRequest,
   saslHandshakeResponse,
-} from "./messages/connection/sasl-handshake.ts";
-import { addRaftVoterRequest, addRaftVoterResponse } from "./messages/quorum/add-raft-voter.ts";
+} from "./messages/connection.ts";
 import {
+  addRaftVoterRequest,
+  addRaftVoterResponse,
   beginQuorumEpochRequest,
   beginQuorumEpochResponse,
-} from "./messages/quorum/begin-quorum-epoch.ts";
-import {
   describeQuorumRequest,
   describeQuorumResponse,
-} from "./messages/quorum/describe-quorum.ts";
-import {
   endQuorumEpochRequest,
   endQuorumEpochResponse,
-} from "./messages/quorum/end-quorum-epoch.ts";
-import { fetchRequest, fetchResponse } from "./messages/quorum/fetch.ts";
-import { fetchSnapshotRequest, fetchSnapshotResponse } from "./messages/quorum/fetch-snapshot.ts";
-import {
+  fetchRequest,
+  fetchResponse,
+  fetchSnapshotRequest,
+  fetchSnapshotResponse,
   removeRaftVoterRequest,
   removeRaftVoterResponse,
-} from "./messages/quorum/remove-raft-voter.ts";
-import {
   updateRaftVoterRequest,
   updateRaftVoterResponse,
-} from "./messages/quorum/update-raft-voter.ts";
-import { voteRequest, voteResponse } from "./messages/quorum/vote.ts";
+  voteRequest,
+  voteResponse,
+} from "./messages/quorum.ts";
 import {
   alterUserScramCredentialsRequest,
   alterUserScramCredentialsResponse,
-} from "./messages/security/alter-user-scram-credentials.ts";
-import { createAclsRequest, createAclsResponse } from "./messages/security/create-acls.ts";
-import {
+  createAclsRequest,
+  createAclsResponse,
   createDelegationTokenRequest,
   createDelegationTokenResponse,
-} from "./messages/security/create-delegation-token.ts";
-import { deleteAclsRequest, deleteAclsResponse } from "./messages/security/delete-acls.ts";
-import { describeAclsRequest, describeAclsResponse } from "./messages/security/describe-acls.ts";
-import {
+  deleteAclsRequest,
+  deleteAclsResponse,
+  describeAclsRequest,
+  describeAclsResponse,
   describeDelegationTokenRequest,
   describeDelegationTokenResponse,
-} from "./messages/security/describe-delegation-token.ts";
-import {
   describeUserScramCredentialsRequest,
   describeUserScramCredentialsResponse,
-} from "./messages/security/describe-user-scram-credentials.ts";
-import {
   expireDelegationTokenRequest,
   expireDelegationTokenResponse,
-} from "./messages/security/expire-delegation-token.ts";
-import {
   renewDelegationTokenRequest,
   renewDelegationTokenResponse,
-} from "./messages/security/renew-delegation-token.ts";
-import {
-  alterPartitionRequest,
-  alterPartitionResponse,
-} from "./messages/topics/alter-partition.ts";
+} from "./messages/security.ts";
 import {
   alterPartitionReassignmentsRequest,
   alterPartitionReassignmentsResponse,
-} from "./messages/topics/alter-partition-reassignments.ts";
-import {
+  alterPartitionRequest,
+  alterPartitionResponse,
   assignReplicasToDirsRequest,
   assignReplicasToDirsResponse,
-} from "./messages/topics/assign-replicas-to-dirs.ts";
-import {
   createPartitionsRequest,
   createPartitionsResponse,
-} from "./messages/topics/create-partitions.ts";
-import { createTopicsRequest, createTopicsResponse } from "./messages/topics/create-topics.ts";
-import { deleteTopicsRequest, deleteTopicsResponse } from "./messages/topics/delete-topics.ts";
-import { electLeadersRequest, electLeadersResponse } from "./messages/topics/elect-leaders.ts";
-import {
+  createTopicsRequest,
+  createTopicsResponse,
+  deleteTopicsRequest,
+  deleteTopicsResponse,
+  electLeadersRequest,
+  electLeadersResponse,
   listPartitionReassignmentsRequest,
   listPartitionReassignmentsResponse,
-} from "./messages/topics/list-partition-reassignments.ts";
+} from "./messages/topics.ts";
 import type { Decoded, Fields, Init, Schema } from "./schema/schema.ts";
 
 export interface Api<Q extends Fields = Fields, A extends Fields = Fields> {

@@ -5,11 +5,13 @@ import { ByteWriter } from "../base/byte-writer.ts";
 import { MalformedError } from "../base/malformed-error.ts";
 import { decode, encode } from "./codec.ts";
 import type { BatchRecord } from "./record-batch.ts";
-import { kRaftVersionRecord } from "./records/control/kraft-version-record.ts";
-import { leaderChangeMessage } from "./records/control/leader-change-message.ts";
-import { snapshotFooterRecord } from "./records/control/snapshot-footer-record.ts";
-import { snapshotHeaderRecord } from "./records/control/snapshot-header-record.ts";
-import { votersRecord } from "./records/control/voters-record.ts";
+import {
+  kRaftVersionRecord,
+  leaderChangeMessage,
+  snapshotFooterRecord,
+  snapshotHeaderRecord,
+  votersRecord,
+} from "./records/control.ts";
 import type { Decoded, Init } from "./schema/schema.ts";
 
 export const CONTROL_RECORDS = {

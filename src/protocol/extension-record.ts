@@ -8,13 +8,10 @@ import { ByteReader } from "../base/byte-reader.ts";
 import { ByteWriter } from "../base/byte-writer.ts";
 import { MalformedError } from "../base/malformed-error.ts";
 import { decodeFrom, encodeInto } from "./codec.ts";
-import { brokerMaintenanceRecord } from "./records/brokers/broker-maintenance-record.ts";
-import { forgetAnswersRecord } from "./records/idempotency/forget-answers-record.ts";
-import { rememberedAnswerRecord } from "./records/idempotency/remembered-answer-record.ts";
-import { operationRecord } from "./records/operations/operation-record.ts";
-import { operationTargetsRecord } from "./records/operations/operation-targets-record.ts";
-import { accessTokenRecord } from "./records/security/access-token-record.ts";
-import { removeAccessTokenRecord } from "./records/security/remove-access-token-record.ts";
+import { brokerMaintenanceRecord } from "./records/brokers.ts";
+import { forgetAnswersRecord, rememberedAnswerRecord } from "./records/idempotency.ts";
+import { operationRecord, operationTargetsRecord } from "./records/operations.ts";
+import { accessTokenRecord, removeAccessTokenRecord } from "./records/security.ts";
 import { bytes, type Decoded, type Init, type Schema, schema } from "./schema/schema.ts";
 
 export const EXTENSION_RECORDS = {

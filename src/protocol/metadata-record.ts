@@ -18,33 +18,39 @@ import {
   isExtensionRecord,
   type NewExtensionRecord,
 } from "./extension-record.ts";
-import { brokerRegistrationChangeRecord } from "./records/brokers/broker-registration-change-record.ts";
-import { fenceBrokerRecord } from "./records/brokers/fence-broker-record.ts";
-import { producerIdsRecord } from "./records/brokers/producer-ids-record.ts";
-import { registerBrokerRecord } from "./records/brokers/register-broker-record.ts";
-import { registerControllerRecord } from "./records/brokers/register-controller-record.ts";
-import { unfenceBrokerRecord } from "./records/brokers/unfence-broker-record.ts";
-import { unregisterBrokerRecord } from "./records/brokers/unregister-broker-record.ts";
-import { unregisterControllerRecord } from "./records/brokers/unregister-controller-record.ts";
-import { clientQuotaRecord } from "./records/configs/client-quota-record.ts";
-import { configRecord } from "./records/configs/config-record.ts";
-import { featureLevelRecord } from "./records/configs/feature-level-record.ts";
-import { accessControlEntryRecord } from "./records/security/access-control-entry-record.ts";
-import { delegationTokenRecord } from "./records/security/delegation-token-record.ts";
-import { removeAccessControlEntryRecord } from "./records/security/remove-access-control-entry-record.ts";
-import { removeDelegationTokenRecord } from "./records/security/remove-delegation-token-record.ts";
-import { removeUserScramCredentialRecord } from "./records/security/remove-user-scram-credential-record.ts";
-import { userScramCredentialRecord } from "./records/security/user-scram-credential-record.ts";
-import { clearElrRecord } from "./records/topics/clear-elr-record.ts";
-import { partitionChangeRecord } from "./records/topics/partition-change-record.ts";
-import { partitionRecord } from "./records/topics/partition-record.ts";
-import { removeTopicRecord } from "./records/topics/remove-topic-record.ts";
-import { topicRecord } from "./records/topics/topic-record.ts";
-import { abortTransactionRecord } from "./records/transactions/abort-transaction-record.ts";
-import { beginTransactionRecord } from "./records/transactions/begin-transaction-record.ts";
-import { endTransactionRecord } from "./records/transactions/end-transaction-record.ts";
-import { noOpRecord } from "./records/transactions/no-op-record.ts";
-import { zkMigrationStateRecord } from "./records/transactions/zk-migration-state-record.ts";
+import {
+  brokerRegistrationChangeRecord,
+  fenceBrokerRecord,
+  producerIdsRecord,
+  registerBrokerRecord,
+  registerControllerRecord,
+  unfenceBrokerRecord,
+  unregisterBrokerRecord,
+  unregisterControllerRecord,
+} from "./records/brokers.ts";
+import { clientQuotaRecord, configRecord, featureLevelRecord } from "./records/configs.ts";
+import {
+  accessControlEntryRecord,
+  delegationTokenRecord,
+  removeAccessControlEntryRecord,
+  removeDelegationTokenRecord,
+  removeUserScramCredentialRecord,
+  userScramCredentialRecord,
+} from "./records/security.ts";
+import {
+  clearElrRecord,
+  partitionChangeRecord,
+  partitionRecord,
+  removeTopicRecord,
+  topicRecord,
+} from "./records/topics.ts";
+import {
+  abortTransactionRecord,
+  beginTransactionRecord,
+  endTransactionRecord,
+  noOpRecord,
+  zkMigrationStateRecord,
+} from "./records/transactions.ts";
 import type { Decoded, Init, Schema } from "./schema/schema.ts";
 
 export const RECORDS = {

@@ -10,9 +10,10 @@ import { MalformedError } from "../base/malformed-error.ts";
 import { type Uuid, ZERO_UUID } from "../base/uuid.ts";
 import {
   type PartitionChangeRecord,
+  type PartitionRecord,
   partitionChangeRecord,
-} from "./records/topics/partition-change-record.ts";
-import { type PartitionRecord, partitionRecord } from "./records/topics/partition-record.ts";
+  partitionRecord,
+} from "./records/topics.ts";
 import type { Init, Schema } from "./schema/schema.ts";
 
 /** A codec for some of the messages of one version. */

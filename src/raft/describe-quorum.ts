@@ -2,7 +2,7 @@
 
 import { ErrorCode } from "../base/error-code.ts";
 import type { ResponseInit } from "../protocol/apis.ts";
-import type { DescribeQuorumRequest } from "../protocol/messages/quorum/describe-quorum.ts";
+import type { DescribeQuorumRequest } from "../protocol/messages/quorum.ts";
 import { type Core, exposedHighWatermark } from "./core.ts";
 import type { ReplicaKey } from "./membership/voter-set.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";

@@ -8,7 +8,7 @@
  * epoch would depose a leader that has worked all the time.
  */
 
-import type { VoteResponse } from "../protocol/messages/quorum/vote.ts";
+import type { VoteResponse } from "../protocol/messages/quorum.ts";
 import { Ballot } from "./ballot.ts";
 import type { Core } from "./core.ts";
 import { MAX_EPOCH } from "./epoch-limits.ts";

@@ -7,11 +7,10 @@
 import { DamageError } from "../base/damage-error.ts";
 import { ErrorCode } from "../base/error-code.ts";
 import { MalformedError } from "../base/malformed-error.ts";
-import { METADATA_TOPIC } from "../base/metadata-topic.ts";
-import { METADATA_TOPIC_ID } from "../base/uuid.ts";
+import { METADATA_TOPIC, METADATA_TOPIC_ID } from "../base/uuid.ts";
 import type { ResponseOf } from "../protocol/apis.ts";
 import type { ConfirmLeaderResponse } from "../protocol/confirm-leader.ts";
-import type { FetchResponse } from "../protocol/messages/quorum/fetch.ts";
+import type { FetchResponse } from "../protocol/messages/quorum.ts";
 import { type Batch, readBatches } from "../protocol/record-batch.ts";
 import type { Core } from "./core.ts";
 import {

@@ -5,7 +5,7 @@
  */
 
 import { METADATA_TOPIC_ID } from "../base/uuid.ts";
-import type { FetchResponse } from "../protocol/messages/quorum/fetch.ts";
+import type { FetchResponse } from "../protocol/messages/quorum.ts";
 import type { Core } from "./core.ts";
 import { becomeFollower, learnEpoch } from "./transitions.ts";
 

@@ -1,6 +1,6 @@
 /** Reads and writes the topic arrays of Raft messages, which contain only partition 0 of `__cluster_metadata`. */
 
-import { METADATA_TOPIC } from "../base/metadata-topic.ts";
+import { METADATA_TOPIC } from "../base/uuid.ts";
 
 /** The partition of a request that names exactly one topic with one partition; else null. */
 export function solePartition<T extends { readonly partitions: readonly unknown[] }>(

@@ -2,7 +2,7 @@
 
 import { ErrorCode } from "../base/error-code.ts";
 import type { ResponseInit } from "../protocol/apis.ts";
-import type { EndQuorumEpochRequest } from "../protocol/messages/quorum/end-quorum-epoch.ts";
+import type { EndQuorumEpochRequest } from "../protocol/messages/quorum.ts";
 import { type Core, FIRST_VERSION_WITH_NODE_ENDPOINTS } from "./core.ts";
 import { isPlausibleEpoch } from "./epoch-limits.ts";
 import { inMetadataTopic, soleMetadataPartition } from "./metadata-partition.ts";

@@ -1,9 +1,9 @@
 /** The leader's side of FetchSnapshot (KIP-630). The checks have the same order as in Kafka. */
 
 import { ErrorCode } from "../base/error-code.ts";
-import { METADATA_TOPIC } from "../base/metadata-topic.ts";
+import { METADATA_TOPIC } from "../base/uuid.ts";
 import type { ResponseInit } from "../protocol/apis.ts";
-import type { FetchSnapshotRequest } from "../protocol/messages/quorum/fetch-snapshot.ts";
+import type { FetchSnapshotRequest } from "../protocol/messages/quorum.ts";
 import { type Core, FIRST_VERSION_WITH_NODE_ENDPOINTS } from "./core.ts";
 import { leaderError, MAX_BYTES_PER_EVENT, MIN_PART_BYTES, partBytes } from "./fetch-response.ts";
 

@@ -8,7 +8,7 @@ import { ErrorCode } from "../base/error-code.ts";
 import { Refusal } from "../base/refusal.ts";
 import { METADATA_TOPIC_ID, ZERO_UUID } from "../base/uuid.ts";
 import type { ResponseInit } from "../protocol/apis.ts";
-import type { FetchRequest } from "../protocol/messages/quorum/fetch.ts";
+import type { FetchRequest } from "../protocol/messages/quorum.ts";
 import { type Core, exposedHighWatermark } from "./core.ts";
 import { awaitTurn, mustLinger } from "./fetch-linger.ts";
 import {

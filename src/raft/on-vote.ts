@@ -6,7 +6,7 @@
 import { ErrorCode } from "../base/error-code.ts";
 import { ZERO_UUID } from "../base/uuid.ts";
 import type { ResponseInit } from "../protocol/apis.ts";
-import type { VoteRequest } from "../protocol/messages/quorum/vote.ts";
+import type { VoteRequest } from "../protocol/messages/quorum.ts";
 import { type Core, FIRST_VERSION_WITH_NODE_ENDPOINTS } from "./core.ts";
 import { deferTo } from "./election.ts";
 import { isPlausibleEpoch } from "./epoch-limits.ts";

@@ -36,6 +36,7 @@ import {
   dispatchRequest,
   dispatchResponse,
   drive,
+  onVoterPosition,
   roleDeadlineMs,
 } from "./dispatch.ts";
 import { enterInitialRole } from "./election.ts";
@@ -65,7 +66,6 @@ import {
   type VoterChange,
   votersAfter,
 } from "./voter-change.ts";
-import { onVoterPosition } from "./voter-position.ts";
 
 export class Replica {
   readonly #core: Core;

@@ -6,7 +6,7 @@
 import { DamageError } from "../base/damage-error.ts";
 import { ErrorCode } from "../base/error-code.ts";
 import { attempt, MalformedError } from "../base/malformed-error.ts";
-import { METADATA_TOPIC } from "../base/metadata-topic.ts";
+import { METADATA_TOPIC } from "../base/uuid.ts";
 import type { ResponseOf } from "../protocol/apis.ts";
 import type { Core, SnapshotDownload } from "./core.ts";
 import type { SnapshotId } from "./storage/snapshot-store.ts";

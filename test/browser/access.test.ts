@@ -2,11 +2,11 @@
 
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { allowRoles, type Roles } from "../../cli/command/acl.ts";
-import { activate, eventRow, loaded, show, texts } from "../../harness/browser/browser.ts";
-import { LOAD_PROPERTIES } from "../../harness/browser/record-load.ts";
-import { SCREENS, type StartedQuorum, startQuorum } from "../../harness/browser/started-quorum.ts";
-import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { allowRoles, type Roles } from "../../cli/access/acl.ts";
+import { QuorateClient } from "../../client/quorate-client.ts";
+import { activate, eventRow, loaded, show, texts } from "../harness/browser/browser.ts";
+import { LOAD_PROPERTIES } from "../harness/browser/record-load.ts";
+import { SCREENS, type StartedQuorum, startQuorum } from "../harness/browser/started-quorum.ts";
 import { checkedBrowser, expectAccessible } from "./checks.ts";
 
 const MARKUP = "<img src=x onerror=alert(1)>";

@@ -3,7 +3,7 @@
 import axe from "axe-core";
 import type { Page } from "playwright-core";
 import { afterAll, afterEach, expect } from "vitest";
-import { ConsoleBrowser, overflowing } from "../../harness/browser/browser.ts";
+import { ConsoleBrowser, overflowing } from "../harness/browser/browser.ts";
 
 export const PHONE = { width: 360, height: 740 };
 

@@ -2,8 +2,8 @@
 
 import type { Page } from "playwright-core";
 import { expect, onTestFinished, test } from "vitest";
-import { loaded, texts } from "../../harness/browser/browser.ts";
-import { deploy } from "../../harness/deployment/deployment.ts";
+import { loaded, texts } from "../harness/browser/browser.ts";
+import { deploy } from "../harness/deployment/deployment.ts";
 import { checkedBrowser, expectAccessible, PHONE } from "./checks.ts";
 
 const browser = checkedBrowser();

@@ -1,9 +1,9 @@
 /** The line of a fault, with and without a majority. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { texts } from "../../harness/browser/browser.ts";
-import { Quorate } from "../../harness/quorate.ts";
-import { FAULT_TEXTS } from "../../src/client/sentences/faults.ts";
+import { FAULT_TEXTS } from "../../client/sentences/faults.ts";
+import { texts } from "../harness/browser/browser.ts";
+import { Quorate } from "../harness/quorate.ts";
 import { checkedBrowser, expectAccessible, PHONE } from "./checks.ts";
 
 const browser = checkedBrowser();

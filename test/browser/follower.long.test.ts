@@ -1,8 +1,8 @@
 /** The console of `quorate follow`, beside an Apache controller. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { eventRow, show, texts } from "../../harness/browser/browser.ts";
-import { createApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
+import { eventRow, show, texts } from "../harness/browser/browser.ts";
+import { createApacheQuorum } from "../harness/kafka/apache-quorum.ts";
 import { testFolder } from "../support/command.ts";
 import { Follower } from "../support/follower.ts";
 import { checkedBrowser, expectAccessible } from "./checks.ts";

@@ -1,12 +1,12 @@
 /** An open page while its cluster is created, restarted and replaced. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { firstOfFreePorts } from "../../harness/browser/started-quorum.ts";
-import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
+import { QuorateClient } from "../../client/quorate-client.ts";
 import { setSilent } from "../../host/local/demo/demo.ts";
 import { start } from "../../host/local/start.ts";
 import { startSingleProcess } from "../../host/workerd/single-process.ts";
-import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { firstOfFreePorts } from "../harness/browser/started-quorum.ts";
+import { makeTestFolder } from "../harness/kafka/test-folder.ts";
 import { checkedBrowser, expectAccessible } from "./checks.ts";
 
 const browser = checkedBrowser();

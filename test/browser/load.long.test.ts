@@ -2,13 +2,9 @@
 
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { activate, eventRow, show, tabTo, texts } from "../../harness/browser/browser.ts";
-import {
-  ACLS_PER_BATCH,
-  LOAD_PROPERTIES,
-  writeRecords,
-} from "../../harness/browser/record-load.ts";
-import { SCREENS, type StartedQuorum, startQuorum } from "../../harness/browser/started-quorum.ts";
+import { activate, eventRow, show, tabTo, texts } from "../harness/browser/browser.ts";
+import { ACLS_PER_BATCH, LOAD_PROPERTIES, writeRecords } from "../harness/browser/record-load.ts";
+import { SCREENS, type StartedQuorum, startQuorum } from "../harness/browser/started-quorum.ts";
 import { checkedBrowser, expectAccessible } from "./checks.ts";
 
 const browser = checkedBrowser();

@@ -1,8 +1,8 @@
 /** An open page while a broker of the demo cluster is replaced. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { activate, show, texts } from "../../harness/browser/browser.ts";
-import { startQuorum } from "../../harness/browser/started-quorum.ts";
+import { activate, show, texts } from "../harness/browser/browser.ts";
+import { startQuorum } from "../harness/browser/started-quorum.ts";
 import { checkedBrowser, expectAccessible, PHONE } from "./checks.ts";
 
 const browser = checkedBrowser();

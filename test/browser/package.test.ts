@@ -6,7 +6,7 @@ import { existsSync, globSync, lstatSync, mkdirSync, writeFileSync } from "node:
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
+import { makeTestFolder } from "../harness/kafka/test-folder.ts";
 import { ROOT } from "../support/command.ts";
 import { freeTriple } from "../support/free-triple.ts";
 import { packTarball } from "../support/tarball.ts";

@@ -13,9 +13,9 @@ import {
   tabTo,
   texts,
   WAIT_MS,
-} from "../../harness/browser/browser.ts";
-import { LOAD_PROPERTIES } from "../../harness/browser/record-load.ts";
-import { SCREENS, type StartedQuorum, startQuorum } from "../../harness/browser/started-quorum.ts";
+} from "../harness/browser/browser.ts";
+import { LOAD_PROPERTIES } from "../harness/browser/record-load.ts";
+import { SCREENS, type StartedQuorum, startQuorum } from "../harness/browser/started-quorum.ts";
 import { checkedBrowser, expectAccessible, PHONE } from "./checks.ts";
 
 const browser = checkedBrowser();

@@ -1,12 +1,12 @@
 /** The console while stock brokers and then controllers are killed. */
 
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { activate, eventRow, overflowing, texts, WAIT_MS } from "../../harness/browser/browser.ts";
-import { type Broker, createBroker } from "../../harness/kafka/broker.ts";
-import { SERVER_VERSIONS, TOOL_VERSION, usableVersions } from "../../harness/kafka/releases.ts";
-import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
-import { runToolOk } from "../../harness/kafka/tools.ts";
-import { Quorate } from "../../harness/quorate.ts";
+import { activate, eventRow, overflowing, texts, WAIT_MS } from "../harness/browser/browser.ts";
+import { type Broker, createBroker } from "../harness/kafka/broker.ts";
+import { SERVER_VERSIONS, TOOL_VERSION, usableVersions } from "../harness/kafka/releases.ts";
+import { makeTestFolder } from "../harness/kafka/test-folder.ts";
+import { runToolOk } from "../harness/kafka/tools.ts";
+import { Quorate } from "../harness/quorate.ts";
 import { exportLog } from "../support/export-log.ts";
 import { checkedBrowser, expectAccessible, PHONE } from "./checks.ts";
 

@@ -1,11 +1,11 @@
 /** An open page while a controller joins a quorum on machines. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { activate, eventRow, texts } from "../../harness/browser/browser.ts";
-import { formatControllers, startControllers } from "../../harness/controllers.ts";
+import { QuorateClient } from "../../client/quorate-client.ts";
 import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { METADATA_TOPIC_ID } from "../../src/base/uuid.ts";
-import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { activate, eventRow, texts } from "../harness/browser/browser.ts";
+import { formatControllers, startControllers } from "../harness/controllers.ts";
 import { testFolder } from "../support/command.ts";
 import { checkedBrowser, expectAccessible } from "./checks.ts";
 

@@ -4,19 +4,19 @@ import { randomBytes } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
-import { Authority } from "../../harness/certificates.ts";
-import { IMAGE } from "../../harness/containers/images.ts";
+import { STANDARD_AUTHORIZER } from "../../src/controller/config/controller-config.ts";
+import { propertiesText } from "../../src/state/java/java-properties.ts";
+import { Authority } from "../harness/certificates.ts";
+import { IMAGE } from "../harness/containers/images.ts";
 import {
   apply,
   NODE_ADDRESS,
   STORAGE_CLASS,
   startKubernetes,
-} from "../../harness/containers/kubernetes.ts";
-import type { Sandbox } from "../../harness/containers/sandbox.ts";
-import { toolRelease } from "../../harness/kafka/releases.ts";
-import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
-import { STANDARD_AUTHORIZER } from "../../src/controller/quorum/controller-config.ts";
-import { propertiesText } from "../../src/state/java/java-properties.ts";
+} from "../harness/containers/kubernetes.ts";
+import type { Sandbox } from "../harness/containers/sandbox.ts";
+import { toolRelease } from "../harness/kafka/releases.ts";
+import { makeTestFolder } from "../harness/kafka/test-folder.ts";
 import { ROOT } from "../support/command.ts";
 import type { Write } from "./writer.ts";
 

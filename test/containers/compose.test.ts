@@ -3,11 +3,11 @@
 import { realpathSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { compressedLayerSizes, IMAGE, IMAGE_ARCHIVE } from "../../harness/containers/images.ts";
-import { programPath, requirePrograms } from "../../harness/containers/programs.ts";
-import { Sandbox } from "../../harness/containers/sandbox.ts";
-import { toolRelease } from "../../harness/kafka/releases.ts";
-import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
+import { compressedLayerSizes, IMAGE, IMAGE_ARCHIVE } from "../harness/containers/images.ts";
+import { programPath, requirePrograms } from "../harness/containers/programs.ts";
+import { Sandbox } from "../harness/containers/sandbox.ts";
+import { toolRelease } from "../harness/kafka/releases.ts";
+import { makeTestFolder } from "../harness/kafka/test-folder.ts";
 import { ROOT, testFolder } from "../support/command.ts";
 
 /** Detects files that do not belong in the image. The base image takes 80 MB, and Quorate with workerd 57 MB. */

@@ -5,7 +5,7 @@ import { cpSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
-import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { QuorateClient } from "../../client/quorate-client.ts";
 import { ROOT, runUntil, testFolder } from "../support/command.ts";
 import { freeTriple } from "../support/free-triple.ts";
 import { packTarball } from "../support/tarball.ts";

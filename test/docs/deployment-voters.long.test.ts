@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
 import { metricByController } from "../../cli/command/controllers.ts";
-import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { QuorateClient } from "../../client/quorate-client.ts";
 import { startBrokerLoad } from "../support/broker-load.ts";
 import { MAIN, quorate, runUntil } from "../support/command.ts";
 import { voterCommands } from "../support/voter-changes.ts";

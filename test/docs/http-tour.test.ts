@@ -2,7 +2,7 @@
 
 import { setTimeout as wait } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
-import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { QuorateClient } from "../../client/quorate-client.ts";
 import { isLongRun } from "../layers.ts";
 import { runUntil, startArguments, testFolder } from "../support/command.ts";
 import { GuideShell, stepsOf } from "./guide-shell.ts";

@@ -1,8 +1,8 @@
 /** A stock broker with the server.properties and the cluster id that Quorate has printed. */
 
 import { onTestFinished } from "vitest";
-import { createBroker } from "../../harness/kafka/broker.ts";
-import { ClientSession } from "../../harness/kafka/client-session.ts";
+import { createBroker } from "../harness/kafka/broker.ts";
+import { ClientSession } from "../harness/kafka/client-session.ts";
 
 /** Starts the broker, on a port and in a folder of the test, and writes 10 messages to the topic `orders`. */
 export async function startPrintedBroker(output: string, folder: string) {

@@ -3,10 +3,10 @@
 import { globSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { QuorateClient } from "../../client/quorate-client.ts";
 import { start } from "../../host/local/start.ts";
 import { controllerIdsOf } from "../../host/storage/data/controller-ids.ts";
-import { findDatabase } from "../../host/workerd/controller-databases.ts";
-import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { findDatabase } from "../../host/storage/databases/controller-databases.ts";
 import { quorate, testFolder } from "../support/command.ts";
 import { freeTriple } from "../support/free-triple.ts";
 import { voterCommands } from "../support/voter-changes.ts";

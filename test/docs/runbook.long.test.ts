@@ -3,7 +3,7 @@
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { createBroker } from "../../harness/kafka/broker.ts";
+import { createBroker } from "../harness/kafka/broker.ts";
 import { newWorkstation } from "./workstation.ts";
 
 type Workstation = Awaited<ReturnType<typeof newWorkstation>>;

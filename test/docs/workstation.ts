@@ -3,7 +3,7 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { freePorts } from "../../host/network/ports.ts";
+import { freePorts } from "../../host/ports.ts";
 import { ROOT, testFolder } from "../support/command.ts";
 import { packTarball } from "../support/tarball.ts";
 import { GuideShell, replaced, stepsOf } from "./guide-shell.ts";

@@ -1,10 +1,10 @@
 /** The requests between controllers are Kafka's: an Apache controller answers them. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { createApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
-import { randomKafkaId } from "../../harness/kafka/kafka-id.ts";
 import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
-import { METADATA_TOPIC } from "../../src/base/metadata-topic.ts";
+import { METADATA_TOPIC } from "../../src/base/uuid.ts";
+import { createApacheQuorum } from "../harness/kafka/apache-quorum.ts";
+import { randomKafkaId } from "../harness/kafka/kafka-id.ts";
 import { testFolder } from "../support/command.ts";
 import { OBSERVER_ID, startObserver } from "../support/observer.ts";
 

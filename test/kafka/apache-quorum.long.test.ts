@@ -1,18 +1,18 @@
 /** Tests the test harness itself, on Apache's own controllers. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type ApacheQuorum, createApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
-import { type Broker, createBroker, internalTopics } from "../../harness/kafka/broker.ts";
-import { ClientSession } from "../../harness/kafka/client-session.ts";
-import { waitUntil } from "../../harness/kafka/deadline.ts";
-import { countOf, missingFrom } from "../../harness/kafka/ranges.ts";
-import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
+import { type ApacheQuorum, createApacheQuorum } from "../harness/kafka/apache-quorum.ts";
+import { type Broker, createBroker, internalTopics } from "../harness/kafka/broker.ts";
+import { ClientSession } from "../harness/kafka/client-session.ts";
+import { waitUntil } from "../harness/kafka/deadline.ts";
+import { countOf, missingFrom } from "../harness/kafka/ranges.ts";
+import { makeTestFolder } from "../harness/kafka/test-folder.ts";
 import {
   parseFeatures,
   parseQuorumReplication,
   parseQuorumStatus,
   parseTopicDescriptions,
-} from "../../harness/kafka/tool-output.ts";
-import { runTool, runToolOk } from "../../harness/kafka/tools.ts";
+} from "../harness/kafka/tool-output.ts";
+import { runTool, runToolOk } from "../harness/kafka/tools.ts";
 
 const folder = makeTestFolder("harness");
 let quorum: ApacheQuorum;

@@ -2,11 +2,11 @@
 
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { createBroker } from "../../harness/kafka/broker.ts";
-import { ClientSession } from "../../harness/kafka/client-session.ts";
-import { freePorts } from "../../host/network/ports.ts";
+import { freePorts } from "../../host/ports.ts";
 import { newSecret } from "../../host/storage/secrets/secret-sources.ts";
 import { startSingleProcess } from "../../host/workerd/single-process.ts";
+import { createBroker } from "../harness/kafka/broker.ts";
+import { ClientSession } from "../harness/kafka/client-session.ts";
 import { MAIN, quorate, runUntil, testFolder } from "../support/command.ts";
 import { freeTriple } from "../support/free-triple.ts";
 

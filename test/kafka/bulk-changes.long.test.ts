@@ -3,23 +3,23 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { createApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
-import { createBroker } from "../../harness/kafka/broker.ts";
-import { waitUntil } from "../../harness/kafka/deadline.ts";
-import { runJava } from "../../harness/kafka/jvm.ts";
-import { toolRelease } from "../../harness/kafka/releases.ts";
-import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
-import { runToolOk, toolFlags } from "../../harness/kafka/tools.ts";
-import { Quorate } from "../../harness/quorate.ts";
 import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
-import { freePorts } from "../../host/network/ports.ts";
+import { freePorts } from "../../host/ports.ts";
 import { Prng } from "../../src/base/prng.ts";
 import { randomUuid } from "../../src/base/uuid.ts";
-import { STANDARD_AUTHORIZER } from "../../src/controller/quorum/controller-config.ts";
-import { Operation, PatternType } from "../../src/protocol/acl-vocabulary.ts";
+import { STANDARD_AUTHORIZER } from "../../src/controller/config/controller-config.ts";
+import { AclOperation, PatternType } from "../../src/protocol/acl-vocabulary.ts";
+import { createApacheQuorum } from "../harness/kafka/apache-quorum.ts";
+import { createBroker } from "../harness/kafka/broker.ts";
+import { waitUntil } from "../harness/kafka/deadline.ts";
+import { runJava } from "../harness/kafka/jvm.ts";
+import { toolRelease } from "../harness/kafka/releases.ts";
+import { makeTestFolder } from "../harness/kafka/test-folder.ts";
+import { runToolOk, toolFlags } from "../harness/kafka/tools.ts";
+import { Quorate } from "../harness/quorate.ts";
 import { acl } from "../unit/state/acls/acls.ts";
 
-const PROGRAM = join(import.meta.dirname, "../../harness/kafka/java/BulkChanges.java");
+const PROGRAM = join(import.meta.dirname, "../harness/kafka/java/BulkChanges.java");
 const VERSION = "4.3.1";
 const TIMEOUT_MS = 300_000;
 const PLAIN_LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
@@ -66,7 +66,7 @@ async function prepare({ clusterId, activePort }: Quorum, saslPort: number): Pro
     acl({
       resourceName: "app-",
       resourcePatternType: PatternType.PREFIXED,
-      operation: Operation.ALL,
+      operation: AclOperation.ALL,
     }),
   ];
   await client.call("createAcls", { creations });

@@ -4,12 +4,12 @@ import { once } from "node:events";
 import { renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { formatControllers } from "../../harness/controllers.ts";
-import { createBroker } from "../../harness/kafka/broker.ts";
-import { ClientSession } from "../../harness/kafka/client-session.ts";
-import { runJava, startJava } from "../../harness/kafka/jvm.ts";
-import { fetchRelease } from "../../harness/kafka/releases.ts";
-import { toolFlags } from "../../harness/kafka/tools.ts";
+import { formatControllers } from "../harness/controllers.ts";
+import { createBroker } from "../harness/kafka/broker.ts";
+import { ClientSession } from "../harness/kafka/client-session.ts";
+import { runJava, startJava } from "../harness/kafka/jvm.ts";
+import { fetchRelease } from "../harness/kafka/releases.ts";
+import { toolFlags } from "../harness/kafka/tools.ts";
 import { quorate, testFolder } from "../support/command.ts";
 
 const VERSION = "4.3.1";

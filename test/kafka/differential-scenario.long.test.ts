@@ -6,9 +6,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
-import { ToolSession } from "../../harness/kafka/tool-session.ts";
-import { freePorts } from "../../host/network/ports.ts";
+import { freePorts } from "../../host/ports.ts";
+import { makeTestFolder } from "../harness/kafka/test-folder.ts";
+import { ToolSession } from "../harness/kafka/tool-session.ts";
 import { BROKER_IDS, type BrokerId, type BrokerPorts } from "./scenario/brokers.ts";
 import { differencesOf, unexplained } from "./scenario/compare.ts";
 import {

@@ -1,11 +1,11 @@
 /** A second broker process with the node id of a registered broker must not affect the registered one. */
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Broker, createBroker } from "../../harness/kafka/broker.ts";
-import { ClientSession } from "../../harness/kafka/client-session.ts";
-import { waitUntil } from "../../harness/kafka/deadline.ts";
-import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
-import { Quorate } from "../../harness/quorate.ts";
+import { type Broker, createBroker } from "../harness/kafka/broker.ts";
+import { ClientSession } from "../harness/kafka/client-session.ts";
+import { waitUntil } from "../harness/kafka/deadline.ts";
+import { makeTestFolder } from "../harness/kafka/test-folder.ts";
+import { Quorate } from "../harness/quorate.ts";
 import { readMetadataLog } from "../support/metadata-log.ts";
 
 const PARTITIONS = 5;

@@ -1,12 +1,12 @@
 /** Kafka's own tools read the exported log, with every type of record that Quorate's APIs write. */
 
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { downloadSnapshot } from "../../cli/command/snapshot.ts";
-import { shellOn } from "../../harness/kafka/metadata-shell.ts";
-import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
-import { runToolOk } from "../../harness/kafka/tools.ts";
-import { Quorate } from "../../harness/quorate.ts";
+import { downloadSnapshot } from "../../cli/quorum/snapshot.ts";
 import { BROKER_FEATURES } from "../../host/local/demo/broker-features.ts";
+import { shellOn } from "../harness/kafka/metadata-shell.ts";
+import { makeTestFolder } from "../harness/kafka/test-folder.ts";
+import { runToolOk } from "../harness/kafka/tools.ts";
+import { Quorate } from "../harness/quorate.ts";
 import {
   type Chosen,
   EVERY_RECORD_PROPERTIES,

@@ -2,8 +2,8 @@
 
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { runJava } from "../../harness/kafka/jvm.ts";
-import { fetchRelease, TOOL_VERSION } from "../../harness/kafka/releases.ts";
+import { runJava } from "../harness/kafka/jvm.ts";
+import { fetchRelease, TOOL_VERSION } from "../harness/kafka/releases.ts";
 import {
   planOf,
   randomScenario,
@@ -13,7 +13,7 @@ import {
   sum,
 } from "../unit/state/planning/random-clusters.ts";
 
-const PROGRAM = join(import.meta.dirname, "../../harness/kafka/java/GenerateAssignments.java");
+const PROGRAM = join(import.meta.dirname, "../harness/kafka/java/GenerateAssignments.java");
 
 /** For a decommission, an operator lists the remaining brokers and only the affected topics. */
 function inputOf({ brokers, topics, goal }: Scenario): Scenario {

@@ -4,8 +4,8 @@
  */
 
 import { afterAll, afterEach, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
-import { StockCluster } from "../../harness/stock/stock-cluster.ts";
-import { waitMs } from "../../harness/wait.ts";
+import { StockCluster } from "../harness/stock/stock-cluster.ts";
+import { waitMs } from "../harness/wait.ts";
 
 const OUTAGE_SECONDS = (process.env.QUORATE_OUTAGE_SECONDS ?? "15").split(",").map(Number);
 const SESSION_TIMEOUT_MS = 9000;

@@ -1,9 +1,9 @@
 /** The ends of the supported range: the oldest broker release and the newest metadata.version. */
 import { afterEach, expect, test } from "vitest";
-import { type Broker, createBroker, internalTopics } from "../../harness/kafka/broker.ts";
-import { ClientSession } from "../../harness/kafka/client-session.ts";
-import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
-import { Quorate } from "../../harness/quorate.ts";
+import { type Broker, createBroker, internalTopics } from "../harness/kafka/broker.ts";
+import { ClientSession } from "../harness/kafka/client-session.ts";
+import { makeTestFolder } from "../harness/kafka/test-folder.ts";
+import { Quorate } from "../harness/quorate.ts";
 import { readMetadataLog } from "../support/metadata-log.ts";
 
 const cleanups: (() => Promise<void> | void)[] = [];

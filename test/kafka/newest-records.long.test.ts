@@ -3,11 +3,11 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { runJava } from "../../harness/kafka/jvm.ts";
-import { fetchRelease, TOOL_VERSION } from "../../harness/kafka/releases.ts";
-import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
-import { toolFlags } from "../../harness/kafka/tools.ts";
-import { Quorate } from "../../harness/quorate.ts";
+import { runJava } from "../harness/kafka/jvm.ts";
+import { fetchRelease, TOOL_VERSION } from "../harness/kafka/releases.ts";
+import { makeTestFolder } from "../harness/kafka/test-folder.ts";
+import { toolFlags } from "../harness/kafka/tools.ts";
+import { Quorate } from "../harness/quorate.ts";
 import { exportLog } from "../support/export-log.ts";
 import { printedRecords } from "./printed-records.ts";
 

@@ -3,11 +3,11 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
-import { waitUntil } from "../../harness/kafka/deadline.ts";
-import { countOf, missingFrom } from "../../harness/kafka/ranges.ts";
-import { StockCluster } from "../../harness/stock/stock-cluster.ts";
-import type { UntypedLogRecord } from "../../src/client/generated/types.ts";
-import type { KafkaOperation } from "../../src/client/quorate-client.ts";
+import type { UntypedLogRecord } from "../../client/generated/types.ts";
+import type { KafkaOperation } from "../../client/quorate-client.ts";
+import { waitUntil } from "../harness/kafka/deadline.ts";
+import { countOf, missingFrom } from "../harness/kafka/ranges.ts";
+import { StockCluster } from "../harness/stock/stock-cluster.ts";
 import { MAIN } from "../support/command.ts";
 
 const OLD = { version: "3.9.2" };

@@ -3,14 +3,14 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Broker, createBroker } from "../../harness/kafka/broker.ts";
-import { ClientSession } from "../../harness/kafka/client-session.ts";
-import { waitUntil } from "../../harness/kafka/deadline.ts";
-import { runJava } from "../../harness/kafka/jvm.ts";
-import { fetchRelease, TOOL_VERSION } from "../../harness/kafka/releases.ts";
-import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
-import { runToolOk, toolFlags } from "../../harness/kafka/tools.ts";
-import { Quorate } from "../../harness/quorate.ts";
+import { type Broker, createBroker } from "../harness/kafka/broker.ts";
+import { ClientSession } from "../harness/kafka/client-session.ts";
+import { waitUntil } from "../harness/kafka/deadline.ts";
+import { runJava } from "../harness/kafka/jvm.ts";
+import { fetchRelease, TOOL_VERSION } from "../harness/kafka/releases.ts";
+import { makeTestFolder } from "../harness/kafka/test-folder.ts";
+import { runToolOk, toolFlags } from "../harness/kafka/tools.ts";
+import { Quorate } from "../harness/quorate.ts";
 import { exportLog } from "../support/export-log.ts";
 import { readMetadataLog } from "../support/metadata-log.ts";
 

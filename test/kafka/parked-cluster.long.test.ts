@@ -1,8 +1,8 @@
 /** A stock broker and its bridge with a cluster under Miniflare that parks. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { deploy } from "../../harness/deployment/deployment.ts";
 import { startPrintedBroker } from "../docs/printed-broker.ts";
+import { deploy } from "../harness/deployment/deployment.ts";
 import { MAIN, runUntil, testFolder } from "../support/command.ts";
 import { freeTriple } from "../support/free-triple.ts";
 

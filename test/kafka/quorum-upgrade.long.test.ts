@@ -1,17 +1,17 @@
 /** Kafka's own tools upgrade a static quorum to kraft.version 1 and change its voters, while a stock broker produces. */
 
 import { expect, onTestFinished, test } from "vitest";
+import { readMetaProperties } from "../../host/storage/data/meta-properties.ts";
+import { ZERO_UUID } from "../../src/base/uuid.ts";
 import {
   formatControllers,
   type HostedController,
   startControllers,
-} from "../../harness/controllers.ts";
-import { createBroker } from "../../harness/kafka/broker.ts";
-import { ClientSession } from "../../harness/kafka/client-session.ts";
-import { ToolSession } from "../../harness/kafka/tool-session.ts";
-import type { ToolName } from "../../harness/kafka/tools.ts";
-import { readMetaProperties } from "../../host/storage/data/meta-properties.ts";
-import { ZERO_UUID } from "../../src/base/uuid.ts";
+} from "../harness/controllers.ts";
+import { createBroker } from "../harness/kafka/broker.ts";
+import { ClientSession } from "../harness/kafka/client-session.ts";
+import { ToolSession } from "../harness/kafka/tool-session.ts";
+import type { ToolName } from "../harness/kafka/tools.ts";
 import { testFolder } from "../support/command.ts";
 
 const TIMEOUT_MS = 900_000;

@@ -6,9 +6,9 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { MAIN } from "../../harness/command.ts";
-import { waitUntil } from "../../harness/kafka/deadline.ts";
-import { type StockBroker, StockCluster } from "../../harness/stock/stock-cluster.ts";
+import { MAIN } from "../harness/command.ts";
+import { waitUntil } from "../harness/kafka/deadline.ts";
+import { type StockBroker, StockCluster } from "../harness/stock/stock-cluster.ts";
 import { ROOT, testFolder } from "../support/command.ts";
 
 const TIMEOUT_MS = 1_200_000;

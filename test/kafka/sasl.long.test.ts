@@ -3,13 +3,13 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { startControllers } from "../../harness/controllers.ts";
-import { createBroker } from "../../harness/kafka/broker.ts";
-import { ToolSession } from "../../harness/kafka/tool-session.ts";
-import type { ToolName } from "../../harness/kafka/tools.ts";
-import { QuorateClient } from "../../src/client/quorate-client.ts";
-import { STANDARD_AUTHORIZER } from "../../src/controller/quorum/controller-config.ts";
+import { QuorateClient } from "../../client/quorate-client.ts";
+import { STANDARD_AUTHORIZER } from "../../src/controller/config/controller-config.ts";
 import { propertiesText } from "../../src/state/java/java-properties.ts";
+import { startControllers } from "../harness/controllers.ts";
+import { createBroker } from "../harness/kafka/broker.ts";
+import { ToolSession } from "../harness/kafka/tool-session.ts";
+import type { ToolName } from "../harness/kafka/tools.ts";
 import { testFolder } from "../support/command.ts";
 
 const SCRAM_JAAS = "listener.name.controller.scram-sha-512.sasl.jaas.config";

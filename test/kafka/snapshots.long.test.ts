@@ -3,10 +3,10 @@
 import { globSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Broker, createBroker } from "../../harness/kafka/broker.ts";
-import { waitUntil } from "../../harness/kafka/deadline.ts";
-import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
-import { Quorate } from "../../harness/quorate.ts";
+import { type Broker, createBroker } from "../harness/kafka/broker.ts";
+import { waitUntil } from "../harness/kafka/deadline.ts";
+import { makeTestFolder } from "../harness/kafka/test-folder.ts";
+import { Quorate } from "../harness/quorate.ts";
 
 const WAIT_MS = 60_000;
 const folder = makeTestFolder("snapshots");

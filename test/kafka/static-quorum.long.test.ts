@@ -1,11 +1,11 @@
 /** Three `quorate controller` processes with controller.quorum.voters, and a stock broker with the same property. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { startControllers } from "../../harness/controllers.ts";
-import { createBroker } from "../../harness/kafka/broker.ts";
-import { ClientSession } from "../../harness/kafka/client-session.ts";
+import { QuorateClient } from "../../client/quorate-client.ts";
 import { ZERO_UUID } from "../../src/base/uuid.ts";
-import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { startControllers } from "../harness/controllers.ts";
+import { createBroker } from "../harness/kafka/broker.ts";
+import { ClientSession } from "../harness/kafka/client-session.ts";
 import { testFolder } from "../support/command.ts";
 
 const IDS = [0, 7, 2_147_483_647];

@@ -3,19 +3,19 @@
  * each broker is of another release.
  */
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { type Broker, createBroker, internalTopics } from "../../harness/kafka/broker.ts";
-import { ClientSession } from "../../harness/kafka/client-session.ts";
-import { waitUntil } from "../../harness/kafka/deadline.ts";
-import { missingFrom } from "../../harness/kafka/ranges.ts";
-import { TOOL_VERSION } from "../../harness/kafka/releases.ts";
-import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
+import { type Broker, createBroker, internalTopics } from "../harness/kafka/broker.ts";
+import { ClientSession } from "../harness/kafka/client-session.ts";
+import { waitUntil } from "../harness/kafka/deadline.ts";
+import { missingFrom } from "../harness/kafka/ranges.ts";
+import { TOOL_VERSION } from "../harness/kafka/releases.ts";
+import { makeTestFolder } from "../harness/kafka/test-folder.ts";
 import {
   parseQuorumReplication,
   parseQuorumStatus,
   parseTopicDescriptions,
-} from "../../harness/kafka/tool-output.ts";
-import { runToolOk } from "../../harness/kafka/tools.ts";
-import { Quorate } from "../../harness/quorate.ts";
+} from "../harness/kafka/tool-output.ts";
+import { runToolOk } from "../harness/kafka/tools.ts";
+import { Quorate } from "../harness/quorate.ts";
 import { isLongRun } from "../layers.ts";
 import { exportLog } from "../support/export-log.ts";
 import { readMetadataLog } from "../support/metadata-log.ts";

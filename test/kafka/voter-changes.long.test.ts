@@ -3,16 +3,16 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { Authority } from "../../harness/certificates.ts";
+import { STANDARD_AUTHORIZER } from "../../src/controller/config/controller-config.ts";
+import { Authority } from "../harness/certificates.ts";
 import {
   formatControllers,
   type HostedController,
   startControllers,
-} from "../../harness/controllers.ts";
-import { createBroker } from "../../harness/kafka/broker.ts";
-import { ClientSession } from "../../harness/kafka/client-session.ts";
-import { ToolSession } from "../../harness/kafka/tool-session.ts";
-import { STANDARD_AUTHORIZER } from "../../src/controller/quorum/controller-config.ts";
+} from "../harness/controllers.ts";
+import { createBroker } from "../harness/kafka/broker.ts";
+import { ClientSession } from "../harness/kafka/client-session.ts";
+import { ToolSession } from "../harness/kafka/tool-session.ts";
 import { startBrokerLoad } from "../support/broker-load.ts";
 import { testFolder } from "../support/command.ts";
 

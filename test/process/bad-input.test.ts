@@ -1,12 +1,12 @@
 /** Hostile and invalid requests to a controller get a clear error, change nothing and do not affect other clients. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Quorate } from "../../harness/quorate.ts";
-import { SimulatedBroker } from "../../harness/simulated-broker.ts";
 import type { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { ErrorCode } from "../../src/base/error-code.ts";
 import { APIS } from "../../src/protocol/apis.ts";
 import { decode } from "../../src/protocol/codec.ts";
 import { encodeRequest } from "../../src/protocol/request-frame.ts";
+import { Quorate } from "../harness/quorate.ts";
+import { SimulatedBroker } from "../harness/simulated-broker.ts";
 
 let quorate: Quorate;
 let broker: SimulatedBroker;

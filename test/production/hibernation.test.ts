@@ -1,7 +1,7 @@
 /** A sole voter that sleeps between the messages of its bridges. Fencing, the hold and parking must not notice that. */
 
 import { type TestContext, test } from "vitest";
-import { waitMs } from "../../harness/wait.ts";
+import { waitMs } from "../harness/wait.ts";
 import { type HostedCluster, hostedCluster, untilAsleep } from "./hosted-cluster.ts";
 
 /** Simulated brokers reconnect more slowly than stock ones, so early fencing would mistake them for crashed on a busy machine. */

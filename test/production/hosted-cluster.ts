@@ -2,11 +2,11 @@
 
 import { execFile } from "node:child_process";
 import type { TestContext } from "vitest";
-import { type Platform, startPlatform } from "../../harness/production/platform.ts";
+import { QuorateClient } from "../../client/quorate-client.ts";
 import { startBridge } from "../../host/bridge/bridge.ts";
 import { DemoBroker } from "../../host/local/demo/demo-broker.ts";
-import { freePorts } from "../../host/network/ports.ts";
-import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { freePorts } from "../../host/ports.ts";
+import { type Platform, startPlatform } from "../harness/production/platform.ts";
 import { MAIN } from "../support/command.ts";
 
 type Context = Pick<TestContext, "expect" | "onTestFinished">;

@@ -1,7 +1,7 @@
 /** `quorate smoke-test` against a deployment that works, and against one that does not. */
 
 import { test } from "vitest";
-import type { Platform } from "../../harness/production/platform.ts";
+import type { Platform } from "../harness/production/platform.ts";
 import { platformOf, runCommand } from "./hosted-cluster.ts";
 
 function smokeTest({ url, bootstrapToken }: Platform, options = "") {

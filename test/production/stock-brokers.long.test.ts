@@ -1,11 +1,11 @@
 /** Three stock brokers, each behind its own bridge and an internet link. */
 
 import { type TestContext, test } from "vitest";
-import { monthlyCost } from "../../bench/cost/prices.ts";
-import { startPlatform } from "../../harness/production/platform.ts";
-import { quorumIn } from "../../harness/stock/deployed-quorum.ts";
-import { StockCluster } from "../../harness/stock/stock-cluster.ts";
-import { waitMs } from "../../harness/wait.ts";
+import { startPlatform } from "../harness/production/platform.ts";
+import { monthlyCost } from "../harness/production/prices.ts";
+import { quorumIn } from "../harness/stock/deployed-quorum.ts";
+import { StockCluster } from "../harness/stock/stock-cluster.ts";
+import { waitMs } from "../harness/wait.ts";
 import { untilAsleep } from "./hosted-cluster.ts";
 
 const TIMEOUT_MS = 1_800_000;

@@ -1,7 +1,7 @@
 /** A seed must always give the same plan, and many seeds must cover all kinds of worlds. */
 
 import { expect, test } from "vitest";
-import { controllerConfig } from "../../src/controller/quorum/controller-config.ts";
+import { controllerConfig } from "../../src/controller/config/controller-config.ts";
 import { drawPlan, FAULT_KINDS, FIRST_BROKER_ID, type Rates, SUPER_USERS } from "./plan.ts";
 import { withoutIdempotencyKeys, withoutWorkLimits, withoutWriteBehind } from "./smaller-plans.ts";
 

@@ -4,7 +4,7 @@
  */
 
 import { Prng } from "../../src/base/prng.ts";
-import { STANDARD_AUTHORIZER } from "../../src/controller/quorum/controller-config.ts";
+import { STANDARD_AUTHORIZER } from "../../src/controller/config/controller-config.ts";
 import { drawDamage } from "./damage/damage-plan.ts";
 import type { DamageFault, DoubleFault, Fault, ScheduledFault, Target } from "./fault.ts";
 import { pick } from "./pick.ts";

@@ -1,7 +1,7 @@
 /** The load on a stock broker while the voters change: a producer with acks=all, and a client that creates topics. */
 
 import { expect, onTestFinished } from "vitest";
-import type { ClientSession } from "../../harness/kafka/client-session.ts";
+import type { ClientSession } from "../harness/kafka/client-session.ts";
 
 const TOPIC = { partitions: 1, replicationFactor: 1 };
 const CREATE_INTERVAL_MS = 200;

@@ -2,7 +2,7 @@
 
 import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { MAIN } from "../../harness/command.ts";
+import { MAIN } from "../harness/command.ts";
 
 /** Returns the Worker with its console. */
 export function builtWorker(): Promise<string> {

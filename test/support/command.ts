@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { MAIN } from "../../harness/command.ts";
+import { MAIN } from "../harness/command.ts";
 import { freeTriple } from "./free-triple.ts";
 
 export const ROOT = join(import.meta.dirname, "../..");

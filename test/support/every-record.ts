@@ -2,10 +2,10 @@
 
 import { BROKER_FEATURES } from "../../host/local/demo/broker-features.ts";
 import type { KafkaClient } from "../../host/local/demo/kafka-client.ts";
-import { STANDARD_AUTHORIZER } from "../../src/controller/quorum/controller-config.ts";
+import { STANDARD_AUTHORIZER } from "../../src/controller/config/controller-config.ts";
 import type { ApiName, RequestInit, ResponseOf } from "../../src/protocol/apis.ts";
 import { encode } from "../../src/protocol/codec.ts";
-import { defaultPrincipalData } from "../../src/protocol/messages/connection/default-principal-data.ts";
+import { defaultPrincipalData } from "../../src/protocol/messages/connection.ts";
 import { decodeResponse, encodeRequest } from "../../src/protocol/request-frame.ts";
 
 /** Controller properties that all these requests need. */

@@ -2,7 +2,7 @@
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Quorate } from "../../harness/quorate.ts";
+import type { Quorate } from "../harness/quorate.ts";
 
 /** Writes all committed records to a file in `folder` and returns its path. */
 export async function exportLog(quorate: Quorate, folder: string): Promise<string> {

@@ -1,11 +1,11 @@
 /** A `quorate follow` process. */
 
 import { existsSync, readFileSync } from "node:fs";
-import { HostedController } from "../../harness/controllers.ts";
-import { waitUntil } from "../../harness/kafka/deadline.ts";
-import { freePorts } from "../../host/network/ports.ts";
-import { QuorateClient } from "../../src/client/quorate-client.ts";
+import { QuorateClient } from "../../client/quorate-client.ts";
+import { freePorts } from "../../host/ports.ts";
 import { FOLLOWER_ID } from "../../src/controller/api/follower.ts";
+import { HostedController } from "../harness/controllers.ts";
+import { waitUntil } from "../harness/kafka/deadline.ts";
 import { quorate } from "./command.ts";
 
 const TIMEOUT_MS = 120_000;

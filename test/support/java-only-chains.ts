@@ -2,7 +2,7 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { openssl } from "../../harness/certificates.ts";
+import { openssl } from "../harness/certificates.ts";
 
 export interface JavaOnlyChain {
   /** A key store in PEM. */

@@ -1,6 +1,6 @@
 /** Reads the committed metadata log of a running quorum through its HTTP API. */
 
-import type { Quorate } from "../../harness/quorate.ts";
+import type { Quorate } from "../harness/quorate.ts";
 
 export interface LogRecord {
   readonly offset: number;

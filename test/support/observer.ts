@@ -2,10 +2,10 @@
 
 import { writeFileSync } from "node:fs";
 import { onTestFinished } from "vitest";
-import { HostedController } from "../../harness/controllers.ts";
-import { freePorts } from "../../host/network/ports.ts";
-import { format } from "../../host/storage/format/format.ts";
+import { format } from "../../host/controller/format/format.ts";
+import { freePorts } from "../../host/ports.ts";
 import { propertiesText } from "../../src/state/java/java-properties.ts";
+import { HostedController } from "../harness/controllers.ts";
 import { testFolder } from "./command.ts";
 
 export const OBSERVER_ID = 7;

@@ -1,12 +1,12 @@
 /** Global setup of the tests with Apache Kafka: fetches releases and creates class data archives. */
 
-import { classDataFlags } from "../../harness/kafka/class-data.ts";
+import { classDataFlags } from "../harness/kafka/class-data.ts";
 import {
   fetchRelease,
   SERVER_VERSIONS,
   TOOL_VERSION,
   usableVersions,
-} from "../../harness/kafka/releases.ts";
+} from "../harness/kafka/releases.ts";
 import { isLongRun } from "../layers.ts";
 
 /** Prepares the releases of this run, so that no test includes this time. */

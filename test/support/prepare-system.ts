@@ -1,6 +1,6 @@
 /** Global setup of the layer `system`: fails before the first test if the machine lacks a requirement. */
 
-import { findProgram } from "../../harness/programs.ts";
+import { findProgram } from "../harness/programs.ts";
 import { isLongRun } from "../layers.ts";
 
 const PROGRAMS = ["cc", "git", "openssl"];

@@ -2,8 +2,8 @@
 
 import { execFile } from "node:child_process";
 import { cpSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import type { Controllers, HostedController } from "../../harness/controllers.ts";
-import { format } from "../../host/storage/format/format.ts";
+import { format } from "../../host/controller/format/format.ts";
+import type { Controllers, HostedController } from "../harness/controllers.ts";
 import { MAIN } from "./command.ts";
 
 /** Runs the command without blocking this process, which reads the output of the controllers. */

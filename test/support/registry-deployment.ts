@@ -3,10 +3,10 @@
 import { convertV4MiniflareOptions, Miniflare } from "miniflare";
 import { onTestFinished } from "vitest";
 import { builtWorker } from "#worker";
-import { WORKER_OPTIONS } from "../../harness/deployment/miniflare-options.ts";
-import { waitMs } from "../../harness/wait.ts";
+import { type CreateClusterRequest, QuorateClient } from "../../client/quorate-client.ts";
 import { newSecret } from "../../host/storage/secrets/secret-sources.ts";
-import { type CreateClusterRequest, QuorateClient } from "../../src/client/quorate-client.ts";
+import { WORKER_OPTIONS } from "../harness/deployment/miniflare-options.ts";
+import { waitMs } from "../harness/wait.ts";
 import { testFolder } from "./command.ts";
 
 export const DEPLOYMENT_TOKEN = newSecret();

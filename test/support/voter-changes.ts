@@ -1,8 +1,8 @@
 /** The commands of `quorate voter` in the process of the test. */
 
 import { setTimeout as wait } from "node:timers/promises";
-import { type Placement, VoterChanges } from "../../cli/command/voter-changes.ts";
-import type { QuorateClient } from "../../src/client/quorate-client.ts";
+import { type Placement, VoterChanges } from "../../cli/quorum/voter-changes.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
 
 export function voterCommands(client: QuorateClient) {
   const lines: string[] = [];

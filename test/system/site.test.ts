@@ -4,10 +4,10 @@ import { execFileSync } from "node:child_process";
 import { globSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import { brokenLinks } from "../../tools/site/links.ts";
 import { navigation, pagesOf } from "../../tools/site/navigation.ts";
 import { type DiagramRenderer, siteFiles } from "../../tools/site/pages.ts";
+import { makeTestFolder } from "../harness/kafka/test-folder.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const render: DiagramRenderer = async (source, scheme) => `${scheme}: ${source}`;

@@ -8,7 +8,7 @@ import { anchorOf } from "../../tools/site/links.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const DOCUMENTS = globSync(["*.md", "docs/**/*.md"], { cwd: ROOT });
-const SOURCES = globSync("{src,workers,host,cli,console,test,bench,harness,tools}/**", {
+const SOURCES = globSync("{src,client,workers,host,cli,console,test,tools}/**", {
   cwd: ROOT,
   exclude: ["tools/site/{node_modules,dist}"],
 })

@@ -23,19 +23,20 @@ function importsOf(file: string): string[] {
 }
 
 const imports: Graph = new Map(
-  ["src", "workers", "host", "cli", "console"]
+  ["src", "client", "workers", "host", "cli", "console"]
     .flatMap(filesBelow)
     .map((file) => [file, new Set(importsOf(file))]),
 );
 
-/** The same graph with each file replaced by its folder. */
-function folderImports(): Graph {
+/** The same graph with each file replaced by its folder. With `depth`, a deeper folder counts as its ancestor of that depth. */
+function folderImports(depth = Number.POSITIVE_INFINITY): Graph {
+  const folderOf = (file: string) => dirname(file).split("/").slice(0, depth).join("/");
   const folders = new Map<string, Set<string>>();
   for (const [file, imported] of imports) {
-    const folder = dirname(file);
+    const folder = folderOf(file);
     const known = folders.get(folder) ?? new Set();
     folders.set(folder, known);
-    for (const one of imported) if (dirname(one) !== folder) known.add(dirname(one));
+    for (const one of imported) if (folderOf(one) !== folder) known.add(folderOf(one));
   }
   return folders;
 }
@@ -68,22 +69,28 @@ test("no folder imports itself through other folders", () => {
   expect(cycleIn(folderImports())).toEqual([]);
 });
 
+test("no folder has more than 30 source files", () => {
+  const folders = Map.groupBy(imports.keys(), dirname);
+  expect([...folders].filter(([, files]) => files.length > 30).map(([name]) => name)).toEqual([]);
+});
+
+/** The benchmarks and the tests share only the harness. */
 test.each([
-  ["test", ["bench"]],
-  ["bench", ["test"]],
-  ["harness", ["test", "bench"]],
-])("%s neither imports nor starts a file of %j", (folder, forbidden) => {
-  const references = filesBelow(folder).flatMap((file) => {
-    const paths = readFileSync(join(ROOT, file), "utf8").matchAll(PATH);
-    return [...paths].map(([, path = ""]) => ({
-      file,
-      target: path.startsWith(".") ? join(dirname(file), path) : path,
-    }));
-  });
+  ["the tests", /^test\/(?!bench\/|harness\/)/, /^test\/bench\//],
+  ["the benchmarks", /^test\/bench\//, /^test\/(?!bench\/|harness\/)/],
+  ["the harness", /^test\/harness\//, /^test\/(?!harness\/)/],
+])("no file of %s imports or starts a file of the others", (_, own, forbidden) => {
+  const references = filesBelow("test")
+    .filter((file) => own.test(file))
+    .flatMap((file) => {
+      const paths = readFileSync(join(ROOT, file), "utf8").matchAll(PATH);
+      return [...paths].map(([, path = ""]) => ({
+        file,
+        target: path.startsWith(".") ? join(dirname(file), path) : path,
+      }));
+    });
   expect(references.length).toBeGreaterThan(0);
-  expect(
-    references.filter(({ target }) => forbidden.some((name) => target.startsWith(`${name}/`))),
-  ).toEqual([]);
+  expect(references.filter(({ target }) => forbidden.test(target))).toEqual([]);
 });
 
 test("a cycle between three folders is found", () => {

@@ -13,7 +13,7 @@ import {
   faultOfError,
 } from "../../src/controller/api/faults.ts";
 import { Faults } from "../../src/controller/health/faults.ts";
-import { EventLog } from "../../src/controller/quorum/event-log.ts";
+import { EventLog } from "../../src/controller/reporting/event-log.ts";
 
 /** So many failures within the window are a loop. The platform evicts an idle object after 10 s at the earliest. */
 const LOOP_FAILURES = 5;

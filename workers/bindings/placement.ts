@@ -1,7 +1,7 @@
 // The ids of the first voters of a deployment, and where Cloudflare creates the Durable Objects. An object stays where it was
 // created; without a hint that is near its first caller.
 
-import { controllerConfig } from "../../src/controller/quorum/controller-config.ts";
+import { controllerConfig } from "../../src/controller/config/controller-config.ts";
 import { type Env, isControllerId } from "./env.ts";
 
 /** The variables in wrangler.toml. */

@@ -1,6 +1,6 @@
 // The Kafka connections of one controller, by id. Limits their number and their unsent bytes, for TCP and WebSocket alike.
 
-import type { ControllerConfig } from "../../src/controller/quorum/controller-config.ts";
+import type { ControllerConfig } from "../../src/controller/config/controller-config.ts";
 import { BufferLimit, UNCOUNTED_BYTES } from "../../src/limits/buffer-limit.ts";
 import { ConnectionLimit, ConnectionRank } from "../../src/limits/connection-limit.ts";
 import type { LimitName } from "../../src/limits/limit-counts.ts";

@@ -1,7 +1,7 @@
 // The log of the Worker: one JSON object per line, whose fields the platform's log tools can query.
 
 import { logJson } from "../../src/base/log-json.ts";
-import type { LogFields } from "../../src/controller/quorum/event-lines.ts";
+import type { LogFields } from "../../src/controller/reporting/event-lines.ts";
 
 /** Writes one line, which has left the process when the call returns. Values must not contain secrets or message contents. */
 export function logLine(event: string, fields: LogFields): void {

@@ -7,6 +7,10 @@ import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";
 import type { FaultReport, TimerReport } from "../../src/controller/api/faults.ts";
 import type { ParkedState } from "../../src/controller/api/parked.ts";
 import {
+  type ControllerConfig,
+  controllerConfig,
+} from "../../src/controller/config/controller-config.ts";
+import {
   type ConnectionSource,
   initialClient,
   initialRank,
@@ -19,10 +23,6 @@ import type {
   NodeEvent,
   NodeFactory,
 } from "../../src/controller/node-event.ts";
-import {
-  type ControllerConfig,
-  controllerConfig,
-} from "../../src/controller/quorum/controller-config.ts";
 import { ConnectionRank } from "../../src/limits/connection-limit.ts";
 import type { LimitName } from "../../src/limits/limit-counts.ts";
 import { repliesOfCall } from "../bindings/batched-reads.ts";

@@ -1,7 +1,5 @@
 /** All routes of the API. When two paths match a request, the earlier one serves it. */
 
-import { accessTokenRoutes } from "./routes/access-tokens.ts";
-import { aclRoutes } from "./routes/acls.ts";
 import { backupRoutes } from "./routes/backups.ts";
 import { brokerConfigRoutes } from "./routes/broker-configs.ts";
 import { brokerRemovalRoutes } from "./routes/broker-removals.ts";
@@ -9,8 +7,6 @@ import { brokerRoutes } from "./routes/brokers.ts";
 import { clusterHealthRoutes } from "./routes/cluster-health.ts";
 import { clusterRoutes } from "./routes/clusters.ts";
 import { dataPlaneRoutes } from "./routes/data-plane.ts";
-import { delegationTokenRoutes } from "./routes/delegation-tokens.ts";
-import { diagnosticsRoutes } from "./routes/diagnostics.ts";
 import { documentOf } from "./routes/documents.ts";
 import { electionRoutes } from "./routes/elections.ts";
 import { featureRoutes } from "./routes/features.ts";
@@ -22,16 +18,20 @@ import { metricsRoutes } from "./routes/metrics.ts";
 import { operationRoutes } from "./routes/operations.ts";
 import { partitionRoutes } from "./routes/partitions.ts";
 import { planRoutes } from "./routes/plans.ts";
-import { quorumRoutes } from "./routes/quorum.ts";
-import { quotaRoutes } from "./routes/quotas.ts";
+import { diagnosticsRoutes } from "./routes/quorum/diagnostics.ts";
+import { quorumRoutes } from "./routes/quorum/quorum.ts";
+import { snapshotRoutes } from "./routes/quorum/snapshots.ts";
+import { verificationRoutes } from "./routes/quorum/verification.ts";
+import { voterRoutes } from "./routes/quorum/voters.ts";
 import { reassignmentRoutes } from "./routes/reassignments.ts";
 import { restartRoutes } from "./routes/restarts.ts";
-import { scramRoutes } from "./routes/scram-users.ts";
-import { snapshotRoutes } from "./routes/snapshots.ts";
+import { accessTokenRoutes } from "./routes/security/access-tokens.ts";
+import { aclRoutes } from "./routes/security/acls.ts";
+import { delegationTokenRoutes } from "./routes/security/delegation-tokens.ts";
+import { quotaRoutes } from "./routes/security/quotas.ts";
+import { scramRoutes } from "./routes/security/scram-users.ts";
 import { topicConfigRoutes } from "./routes/topic-configs.ts";
 import { topicRoutes } from "./routes/topics.ts";
-import { verificationRoutes } from "./routes/verification.ts";
-import { voterRoutes } from "./routes/voters.ts";
 import type { Route } from "./routing/route.ts";
 
 /** Without those that document the API. */

@@ -1,17 +1,17 @@
 // Decides how a request changes the record of a cluster. It changes nothing itself.
 
 import {
-  ignoredProperties,
-  OF_CLOUDFLARE,
-} from "../../src/controller/properties/ignored-properties.ts";
-import {
   DEFAULT_ADMIN_PRINCIPAL,
   superUsersProblem,
-} from "../../src/controller/quorum/administrator.ts";
+} from "../../src/controller/config/administrator.ts";
 import {
   controllerConfig,
   DEPLOYMENT_ID_PROPERTY,
-} from "../../src/controller/quorum/controller-config.ts";
+} from "../../src/controller/config/controller-config.ts";
+import {
+  ignoredProperties,
+  OF_CLOUDFLARE,
+} from "../../src/controller/properties/ignored-properties.ts";
 import { clusterEnv } from "../bindings/cluster-env.ts";
 import type {
   ClusterRecord,

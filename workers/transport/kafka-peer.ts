@@ -4,7 +4,7 @@ import type { RestoreOrigin } from "../../src/controller/api/restore.ts";
 import type { PeerProblem } from "../../src/controller/health/peer-watch.ts";
 import type { KnownQuorum } from "../../src/controller/node-event.ts";
 import type { PeerSoftware } from "../../src/controller/quorum/apache-peers.ts";
-import { clipped, type LogFields } from "../../src/controller/quorum/event-lines.ts";
+import { clipped, type LogFields } from "../../src/controller/reporting/event-lines.ts";
 import { type Dialer, type DialRequest, PeerFailure } from "../bindings/dial.ts";
 import { DialedConnection } from "./dialed-connection.ts";
 import { isLasting, PeerChannel } from "./peer-channel.ts";

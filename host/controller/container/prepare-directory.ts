@@ -11,10 +11,10 @@ import {
   isUndecided,
   refuseApacheDirectory,
 } from "../../storage/data/metadata-directory.ts";
-import { type FormatOptions, format } from "../../storage/format/format.ts";
-import { parseInitialControllers } from "../../storage/format/initial-controllers.ts";
-import { processFolder } from "../../workerd/controller-databases.ts";
+import { processFolder } from "../../storage/databases/controller-databases.ts";
 import { type ControllerFile, readControllerFile } from "../controller-file.ts";
+import { type FormatOptions, format } from "../format/format.ts";
+import { parseInitialControllers } from "../format/initial-controllers.ts";
 import { completeWhileStopped, whileStopped } from "../recovered-directory.ts";
 
 export interface DirectoryOptions extends Pick<FormatOptions, "releaseVersion"> {

@@ -1,11 +1,11 @@
 // A broker without data. It registers, sends heartbeats and fetches the metadata log over the Kafka protocol.
 
 import { setTimeout as sleep } from "node:timers/promises";
+import type { KafkaPartition } from "../../../client/quorate-client.ts";
 import { ErrorCode, errorName } from "../../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
-import type { KafkaPartition } from "../../../src/client/quorate-client.ts";
 import { readBatches } from "../../../src/protocol/record-batch.ts";
-import { LOOPBACK } from "../../network/ports.ts";
+import { LOOPBACK } from "../../ports.ts";
 import { BROKER_FEATURES } from "./broker-features.ts";
 import { KafkaClient } from "./kafka-client.ts";
 

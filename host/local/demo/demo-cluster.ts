@@ -1,7 +1,7 @@
 // The cluster of `quorate start --demo`: simulated brokers, whose replicas catch up as soon as they are active, or at the rate of an operation.
 
 import { setTimeout as sleep } from "node:timers/promises";
-import type { KafkaPartition, QuorateClient } from "../../../src/client/quorate-client.ts";
+import type { KafkaPartition, QuorateClient } from "../../../client/quorate-client.ts";
 import { DemoBroker } from "./demo-broker.ts";
 import { createDemoMetadata, DEMO_RACKS } from "./demo-metadata.ts";
 

@@ -1,6 +1,6 @@
 // The brokers, topics and first changes of the demo: those of a small shop.
 
-import type { KafkaPartition, QuorateClient } from "../../../src/client/quorate-client.ts";
+import type { KafkaPartition, QuorateClient } from "../../../client/quorate-client.ts";
 
 /** The rack of each broker. */
 export const DEMO_RACKS: ReadonlyMap<number, string> = new Map([

@@ -2,7 +2,7 @@
 
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import type { QuorateClient } from "../../../src/client/quorate-client.ts";
+import type { QuorateClient } from "../../../client/quorate-client.ts";
 import { createPrivateFolder, writePrivateFile } from "../../storage/secrets/private-files.ts";
 import { DemoCluster } from "./demo-cluster.ts";
 import { DEMO_RACKS, SPARE_BROKER_IDS } from "./demo-metadata.ts";

@@ -4,7 +4,7 @@
 import { lookup } from "node:dns";
 import { once } from "node:events";
 import { rmSync } from "node:fs";
-import { connect, createServer, type Socket } from "node:net";
+import { connect, createServer, type LookupFunction, type Socket } from "node:net";
 import type { Transform } from "node:stream";
 import { TLSSocket } from "node:tls";
 import type { Properties } from "../../../src/controller/properties/listeners.ts";
@@ -17,7 +17,26 @@ import { readHeader } from "../front/read-header.ts";
 import type { ListenerTls } from "../tls/listener-tls.ts";
 import { certificateFailure, tlsFailure } from "../tls/tls-failures.ts";
 import { handshake } from "./handshake.ts";
-import { sharedLookup } from "./shared-lookup.ts";
+
+type Callback = Parameters<LookupFunction>[2];
+
+/** Returns a `lookup` for sockets with the same options, which has at most one call in progress for each name. It keeps no result. */
+export function sharedLookup(lookup: LookupFunction): LookupFunction {
+  const waiting = new Map<string, Callback[]>();
+  return (host, options, callback) => {
+    const others = waiting.get(host);
+    if (others !== undefined) {
+      others.push(callback);
+      return;
+    }
+    const callbacks = [callback];
+    lookup(host, options, (...result) => {
+      waiting.delete(host);
+      for (const each of callbacks) each(...result);
+    });
+    waiting.set(host, callbacks);
+  };
+}
 
 export interface DialerOptions {
   /** The Unix socket on which the dialer listens, in a private folder. See `dialerConfig`. */

@@ -2,13 +2,44 @@
 
 import { createServer, type Socket } from "node:net";
 import { createServer as createTlsServer } from "node:tls";
+import { ErrorCode } from "../../../src/base/error-code.ts";
 import { RateLimit } from "../../../src/limits/rate-limit.ts";
+import { APIS } from "../../../src/protocol/apis.ts";
+import { CONTROLLER_SOFTWARE_NAME } from "../../../src/protocol/controller-call.ts";
+import { encodeResponseFrame } from "../../../src/protocol/request-frame.ts";
+import { API_VERSIONS_REQUEST } from "../../../workers/bindings/dial.ts";
 import { type ConnectionHeader, encodeHeader } from "../../../workers/bindings/stream-header.ts";
 import { Acceptor, type Front, type FrontOptions, TCP_OPTIONS } from "./acceptor.ts";
 import { EndReports } from "./end-reports.ts";
 import { forward } from "./forward.ts";
-import { watchForDialer } from "./unavailable-response.ts";
 import { connectToWorkerd } from "./workerd-socket.ts";
+
+/** For the first request of a dialer. */
+const RESPONSE = Buffer.from(
+  encodeResponseFrame(APIS.apiVersions, API_VERSIONS_REQUEST.version, 0, {
+    errorCode: ErrorCode.BROKER_NOT_AVAILABLE,
+  }),
+);
+/** workerd can close its side before the first request has arrived. */
+const REQUEST_WAIT_MS = 1000;
+
+/** Watches a new connection. Returns the function that closes it if workerd has ended it without any response. */
+export function watchForDialer(socket: Socket): () => void {
+  let isDialer: boolean | null = null;
+  socket.prependOnceListener("data", (bytes: Buffer) => {
+    isDialer = bytes.includes(CONTROLLER_SOFTWARE_NAME);
+  });
+  const close = (): void => {
+    if (isDialer === true) socket.write(RESPONSE);
+    socket.destroySoon();
+  };
+  return () => {
+    if (isDialer !== null || socket.destroyed) return close();
+    const timer = setTimeout(close, REQUEST_WAIT_MS);
+    socket.once("data", close).once("close", () => clearTimeout(timer));
+    socket.resume();
+  };
+}
 
 export interface KafkaFrontOptions extends FrontOptions {
   /** max.connection.creation.rate; no limit by default. */

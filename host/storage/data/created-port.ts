@@ -3,9 +3,9 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { QuorateError } from "../../../src/client/http/quorate-error.ts";
-import type { QuorateClient } from "../../../src/client/quorate-client.ts";
-import { DEFAULT_KAFKA_PORT } from "../../network/ports.ts";
+import { QuorateError } from "../../../client/http/quorate-error.ts";
+import type { QuorateClient } from "../../../client/quorate-client.ts";
+import { DEFAULT_KAFKA_PORT } from "../../ports.ts";
 import { writePrivateFile } from "../secrets/private-files.ts";
 
 /** Contains the port of the first controller; the others have the next ones. */

@@ -7,7 +7,7 @@ import {
   launchedDirectory,
   processesFolder,
   processFolder,
-} from "../../workerd/controller-databases.ts";
+} from "../databases/controller-databases.ts";
 import { createPrivateFolder, makePrivate } from "../secrets/private-files.ts";
 import { controllerIdsOf } from "./controller-ids.ts";
 import { type DirectoryLock, isLocked, LOCK_FILE, tryLock } from "./kernel-lock.ts";

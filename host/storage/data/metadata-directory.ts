@@ -13,8 +13,7 @@ import {
 import { join } from "node:path";
 import { present } from "../../../src/base/assert.ts";
 import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
-import { processFolder } from "../../workerd/controller-databases.ts";
-import { STORAGE_FOLDER } from "../../workerd/process-config.ts";
+import { processFolder, STORAGE_FOLDER } from "../databases/controller-databases.ts";
 import { createPrivateFolder, flush, writeDurableFile } from "../secrets/private-files.ts";
 import { META_PROPERTIES, type MetaProperties, writeMetaProperties } from "./meta-properties.ts";
 

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import {
   DEFAULT_ADMIN_PRINCIPAL,
   superUsersProblem,
-} from "../../../src/controller/quorum/administrator.ts";
-import { controllerConfig } from "../../../src/controller/quorum/controller-config.ts";
+} from "../../../src/controller/config/administrator.ts";
+import { controllerConfig } from "../../../src/controller/config/controller-config.ts";
 import { ANONYMOUS } from "../../../src/state/model/principal.ts";
 import { AUTHENTICATION_REQUIRED } from "../../../workers/gateway/auth/access.ts";
 import { reportIgnoredProperties } from "../../output/ignored-properties.ts";

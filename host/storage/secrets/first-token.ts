@@ -2,7 +2,7 @@
 // so it is valid whichever of them becomes the first leader.
 
 import { tokenText } from "../../../src/controller/api/access-token-text.ts";
-import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/quorum/administrator.ts";
+import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/config/administrator.ts";
 import { MIN_BOOTSTRAP_TOKEN_LENGTH } from "../../../workers/gateway/auth/access.ts";
 import { firstAccessToken } from "../../../workers/gateway/auth/bootstrap.ts";
 import { secretFromEnvironment } from "./secret-sources.ts";

@@ -3,7 +3,7 @@
 
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { CLIENT_BUFFER_PROPERTY } from "../../../src/controller/quorum/controller-config.ts";
+import { CLIENT_BUFFER_PROPERTY } from "../../../src/controller/config/controller-config.ts";
 import { ADDRESS_HEADER, AUTHENTICATION_REQUIRED } from "../../../workers/gateway/auth/access.ts";
 import { writeDurableFile, writePrivateFile } from "./private-files.ts";
 import { newSecret } from "./secret-sources.ts";

@@ -9,7 +9,7 @@ import { bootstrapRecords } from "../../state/features/format-levels.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
 import type { FirstAccessToken } from "../api/access-tokens.ts";
 import type { BootstrapCredential, FormatDocument } from "../api/format-document.ts";
-import type { ControllerConfig } from "../quorum/controller-config.ts";
+import type { ControllerConfig } from "../config/controller-config.ts";
 
 interface ActivationContext {
   readonly config: ControllerConfig;

@@ -6,11 +6,11 @@ import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
 import type { FailureDetector } from "../../state/brokers/failure-detector.ts";
 import type { MutationQuotas } from "../../state/quotas/mutation-quota.ts";
+import type { Settings } from "../config/settings.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
+import type { ApplyingLog } from "../metadata/applying-log.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import type { ApachePeers } from "../quorum/apache-peers.ts";
-import type { ApplyingLog } from "../quorum/applying-log.ts";
-import type { LocalMetadata } from "../quorum/local-metadata.ts";
-import type { Settings } from "../quorum/settings.ts";
 import type { CommitPipeline } from "./commit-pipeline.ts";
 
 export interface DecisionScope {

@@ -8,11 +8,11 @@ import { Refusal } from "../../base/refusal.ts";
 import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { errorFields } from "../../state/model/decision.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import type { ApachePeers } from "../quorum/apache-peers.ts";
-import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import { notControllerMessage } from "../quorum/not-controller.ts";
 import type { Responder } from "../quorum/responder.ts";
-import type { Scheduler } from "../quorum/scheduler.ts";
+import type { Scheduler } from "../scheduling/scheduler.ts";
 
 interface TransferParts {
   readonly replica: Replica;

@@ -2,7 +2,7 @@
  * The faults of a controller: the one list of conditions that need an operator, for `quorate status`, `quorate doctor`, the
  * console and the alerts. A rule that refuses work until an operator acts must raise one.
  *
- * Each name also has an entry in `src/client/sentences/faults.ts`, a rule in ops/alerts.yml and a
+ * Each name also has an entry in `client/sentences/faults.ts`, a rule in ops/alerts.yml and a
  * section in docs/operating/faults.md.
  */
 

@@ -4,9 +4,9 @@ import { BoundedCache } from "../../base/bounded-cache.ts";
 import type { Steps } from "../../base/steps.ts";
 import { allowedTopicNames } from "../../state/acls/allowed-topic-names.ts";
 import { ALL_NAMES, type NameRange } from "../../state/model/topic-name.ts";
-import { administratorOf } from "../quorum/administrator.ts";
-import type { LocalMetadata } from "../quorum/local-metadata.ts";
-import type { Settings } from "../quorum/settings.ts";
+import { administratorOf } from "../config/administrator.ts";
+import type { Settings } from "../config/settings.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import { isBrokerPrincipal } from "./broker-principal.ts";
 import type { Caller } from "./caller.ts";
 

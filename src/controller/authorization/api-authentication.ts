@@ -7,7 +7,7 @@ import { RateLimit } from "../../limits/rate-limit.ts";
 import { isReplacedSecret, isValidTokenSecret } from "../../state/credentials/access-token.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { RequestIdentity } from "../api/request-identity.ts";
-import type { ControllerMetrics } from "../quorum/controller-metrics.ts";
+import type { ControllerMetrics } from "../reporting/controller-metrics.ts";
 import type { Caller } from "./caller.ts";
 import { anonymousHttpCaller, type Callers, GATEWAY } from "./callers.ts";
 import { ReplacedSecrets, type RevocationParts } from "./replaced-secrets.ts";

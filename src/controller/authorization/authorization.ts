@@ -2,11 +2,11 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
-import { CLUSTER_NAME, nameOf, Operation, ResourceType } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation, CLUSTER_NAME, nameOf, ResourceType } from "../../protocol/acl-vocabulary.ts";
 import { APIS, type ApiName } from "../../protocol/apis.ts";
 import type { Caller } from "./caller.ts";
 
-const { CLUSTER_ACTION, ALTER, ALTER_CONFIGS, DESCRIBE } = Operation;
+const { CLUSTER_ACTION, ALTER, ALTER_CONFIGS, DESCRIBE } = AclOperation;
 
 /**
  * An operation on the cluster; "per-resource" when the handler or its decision checks the permission for each resource,
@@ -75,30 +75,30 @@ export function authorizationRefusal(api: ApiName, caller: Caller): Refusal | nu
     return new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR, "The ACLs are not known yet.");
   }
   if (operation === "per-resource" || caller.authorize(onCluster(operation))) return null;
-  const message = `Request ${APIS[api].name} needs ${nameOf(Operation, operation)} permission.`;
+  const message = `Request ${APIS[api].name} needs ${nameOf(AclOperation, operation)} permission.`;
   return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message);
 }
 
 /** The operations that Kafka defines on the cluster. */
 const CLUSTER_OPERATIONS = [
-  Operation.CREATE,
+  AclOperation.CREATE,
   ALTER,
   DESCRIBE,
   CLUSTER_ACTION,
-  Operation.DESCRIBE_CONFIGS,
+  AclOperation.DESCRIBE_CONFIGS,
   ALTER_CONFIGS,
-  Operation.IDEMPOTENT_WRITE,
+  AclOperation.IDEMPOTENT_WRITE,
 ];
 
 /** The operations that Kafka defines on a topic. */
 const TOPIC_OPERATIONS = [
-  Operation.READ,
-  Operation.WRITE,
-  Operation.CREATE,
-  Operation.DELETE,
+  AclOperation.READ,
+  AclOperation.WRITE,
+  AclOperation.CREATE,
+  AclOperation.DELETE,
   ALTER,
   DESCRIBE,
-  Operation.DESCRIBE_CONFIGS,
+  AclOperation.DESCRIBE_CONFIGS,
   ALTER_CONFIGS,
 ];
 

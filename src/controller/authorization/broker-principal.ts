@@ -3,7 +3,7 @@
  * others, with or without an authorizer. ACLs and super.users do not apply to them.
  */
 
-import { Operation, ResourceType } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation, ResourceType } from "../../protocol/acl-vocabulary.ts";
 import type { AuthorizedAction } from "../../state/acls/authorizer.ts";
 
 /** A broker creates these topics itself. It forwards the creation of all others with the principal of its client. */
@@ -19,8 +19,8 @@ export function isBrokerAction({
   resourceName,
 }: AuthorizedAction): boolean {
   if (resourceType === ResourceType.CLUSTER) {
-    return operation === Operation.CLUSTER_ACTION || operation === Operation.DESCRIBE;
+    return operation === AclOperation.CLUSTER_ACTION || operation === AclOperation.DESCRIBE;
   }
   const isInternal = resourceType === ResourceType.TOPIC && INTERNAL_TOPICS.includes(resourceName);
-  return isInternal && operation === Operation.CREATE;
+  return isInternal && operation === AclOperation.CREATE;
 }

@@ -14,12 +14,12 @@ import type { Leadership } from "../active/leadership.ts";
 import type { TokenChange } from "../api/access-tokens.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { Credentials, RequestIdentity } from "../api/request-identity.ts";
+import { hasAdministratorToken } from "../config/administrator.ts";
+import type { Settings } from "../config/settings.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
-import { hasAdministratorToken } from "../quorum/administrator.ts";
-import type { EventLog } from "../quorum/event-log.ts";
-import type { LocalMetadata } from "../quorum/local-metadata.ts";
-import type { Scheduler } from "../quorum/scheduler.ts";
-import type { Settings } from "../quorum/settings.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
+import type { EventLog } from "../reporting/event-log.ts";
+import type { Scheduler } from "../scheduling/scheduler.ts";
 import { clientHost } from "./client-host.ts";
 
 /** Requests that were in flight at the end of the overlap, and their retries, are only refused. */

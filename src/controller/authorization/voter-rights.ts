@@ -5,18 +5,18 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
-import { Operation } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { allows, decidingRule } from "../../state/acls/standard-authorizer.ts";
+import type { ControllerConfig } from "../config/controller-config.ts";
+import type { Settings } from "../config/settings.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import { listenerProperty } from "../properties/listeners.ts";
 import {
   VOTER_PRINCIPALS_PROPERTY,
   voterPrincipalProblem,
 } from "../properties/voter-principals.ts";
-import type { ControllerConfig } from "../quorum/controller-config.ts";
 import { isHosted } from "../quorum/hosted-quorum.ts";
-import type { LocalMetadata } from "../quorum/local-metadata.ts";
-import type { Settings } from "../quorum/settings.ts";
 import { onCluster } from "./authorization.ts";
 import type { Caller } from "./caller.ts";
 import type { ConnectionClient } from "./callers.ts";
@@ -51,7 +51,7 @@ export function voterRefusal(
     // After a restart of all voters none knows what is committed until they have elected a leader.
     const isKnown = metadata.committedEndOffset > 0;
     const view = isKnown ? metadata.committedView() : metadata.view();
-    const rule = decidingRule(view, config, client, onCluster(Operation.CLUSTER_ACTION));
+    const rule = decidingRule(view, config, client, onCluster(AclOperation.CLUSTER_ACTION));
     if (allows(rule) && (isKnown || rule.kind === "acl")) return null;
     if (isKnown) {
       const message = `${principal} needs CLUSTER_ACTION permission to act as a voter.`;

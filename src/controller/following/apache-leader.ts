@@ -11,11 +11,11 @@ import { RESTART_ADVICE } from "../../state/brokers/decide-maintenance.ts";
 import { APACHE_ADVICE } from "../../state/operations/operation.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
 import type { QuorumDescription } from "../api/read-result.ts";
+import type { Settings } from "../config/settings.ts";
 import type { PeerMessages } from "../health/peer-messages.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import type { ElectionHistory } from "../quorum/election-history.ts";
-import type { LocalMetadata } from "../quorum/local-metadata.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
-import type { Settings } from "../quorum/settings.ts";
 import { IdleRuns } from "../reads/idle-runs.ts";
 import { type Described, describeAtLeader } from "./leader-description.ts";
 

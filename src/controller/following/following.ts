@@ -10,10 +10,10 @@ import { METADATA_FEATURE } from "../../state/features/metadata-version.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
 import { MAX_READY_STALENESS_MS, readOnlyMessage, type Staleness } from "../api/follower.ts";
 import type { QuorumDescription } from "../api/read-result.ts";
+import type { Settings } from "../config/settings.ts";
 import type { PeerMessages } from "../health/peer-messages.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import type { ElectionHistory } from "../quorum/election-history.ts";
-import type { LocalMetadata } from "../quorum/local-metadata.ts";
-import type { Settings } from "../quorum/settings.ts";
 import { IdleRuns } from "../reads/idle-runs.ts";
 import { type Described, describeAtLeader } from "./leader-description.ts";
 

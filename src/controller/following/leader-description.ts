@@ -7,9 +7,9 @@ import { endpointOn } from "../../raft/membership/voter-set.ts";
 import { inMetadataTopic } from "../../raft/metadata-partition.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { QuorumDescription } from "../api/read-result.ts";
+import type { Settings } from "../config/settings.ts";
 import type { PeerMessages } from "../health/peer-messages.ts";
 import { quorumReplica } from "../quorum/quorum-description.ts";
-import type { Settings } from "../quorum/settings.ts";
 
 export type Described = Omit<QuorumDescription, "elections" | "lastLeaderChange">;
 

@@ -12,8 +12,8 @@ import {
   type Voter,
 } from "../../raft/membership/voter-set.ts";
 import type { FormatDocument } from "../api/format-document.ts";
+import { LISTENER_NAME } from "../config/membership.ts";
 import { controllerListenerNames, type Properties } from "../properties/listeners.ts";
-import { LISTENER_NAME } from "../quorum/membership.ts";
 import { ID, type MessageKind, type PeerMessages } from "./peer-messages.ts";
 
 interface Incarnation extends ReplicaKey {

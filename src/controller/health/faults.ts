@@ -1,7 +1,7 @@
 /** The current faults of a controller. The start of a fault logs an event with its name, and its end logs "fault-cleared". */
 
 import type { Fault, FaultCounts, FaultName, FaultReport } from "../api/faults.ts";
-import type { EventLog } from "../quorum/event-log.ts";
+import type { EventLog } from "../reporting/event-log.ts";
 
 export class Faults {
   readonly #events: EventLog;

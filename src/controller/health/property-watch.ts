@@ -9,8 +9,8 @@ import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex } from "@noble/hashes/utils.js";
 import { encodeUtf8 } from "../../base/byte-writer.ts";
 import type { Replica } from "../../raft/replica.ts";
-import { protectiveProperties } from "../quorum/protective-properties.ts";
-import type { Settings } from "../quorum/settings.ts";
+import { protectiveProperties } from "../config/protective-properties.ts";
+import type { Settings } from "../config/settings.ts";
 import type { Faults } from "./faults.ts";
 import type { PeerMessages } from "./peer-messages.ts";
 

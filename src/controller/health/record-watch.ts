@@ -2,14 +2,14 @@
 
 import { DamageError } from "../../base/damage-error.ts";
 import type { Replica } from "../../raft/replica.ts";
-import type { LocalMetadata } from "../quorum/local-metadata.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import type { Faults } from "./faults.ts";
 
 interface RecordWatchParts {
   readonly replica: Replica;
   readonly metadata: LocalMetadata;
   readonly faults: Faults;
-  readonly maintenance: { verifySoon(): void };
+  readonly storageTasks: { verifySoon(): void };
 }
 
 export class RecordWatch {
@@ -43,9 +43,9 @@ export class RecordWatch {
   }
 
   #suspect(name: "record-rejected" | "commit-stalled", detail: string, nowMs: number): void {
-    const { faults, maintenance } = this.#parts;
+    const { faults, storageTasks } = this.#parts;
     if (faults.has(name)) return;
     faults.raise(name, detail, nowMs);
-    maintenance.verifySoon();
+    storageTasks.verifySoon();
   }
 }

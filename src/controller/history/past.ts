@@ -10,7 +10,7 @@ import { type Batch, readBatches } from "../../protocol/record-batch.ts";
 import type { MetadataReader } from "../../state/table/metadata-reader.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { BatchPosition, RetainedOffsets, VoterSetEntry } from "../api/log-record.ts";
-import type { LocalMetadata } from "../quorum/local-metadata.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import { positionAt } from "../reads/batch-positions.ts";
 import type { IdleRuns } from "../reads/idle-runs.ts";
 import { oldestReadableOffset, viewAtOffset } from "../reads/view-at-offset.ts";

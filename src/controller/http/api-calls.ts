@@ -1,7 +1,7 @@
 /** Passes each call of the gateway to the code that executes it: changes at the active controller, and reads. */
 
 import { ErrorCode } from "../../base/error-code.ts";
-import { Operation } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
 import { onCluster } from "../authorization/authorization.ts";
 import type { ServingParts } from "../kafka/served-apis.ts";
@@ -120,7 +120,7 @@ export class ApiCalls {
       return;
     }
     const isTransfer = request.kind === "transfer-leadership";
-    const right = isTransfer ? onCluster(Operation.ALTER) : null;
+    const right = isTransfer ? onCluster(AclOperation.ALTER) : null;
     this.reads.authenticate({ kind: "authenticate", sender, right }, scheduler.nowMs, (result) => {
       if (result.kind !== "authenticated") reply(result);
       else if (isTransfer && request.controllerId === replica.leaderId) {

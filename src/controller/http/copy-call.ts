@@ -1,7 +1,7 @@
 /** Reads the snapshot and the log of one controller with their uncommitted records, for the recovery of a quorum without a leader. */
 
 import { WorkCost } from "../../base/work-budget.ts";
-import { Operation } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import { readBatches } from "../../protocol/record-batch.ts";
 import { endOf } from "../../raft/storage/raft-log.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
@@ -17,7 +17,7 @@ const PART_BYTES = 512 * 1024;
 
 /** Checks the permission again for each part, by a state that may be outdated; see SECURITY.md. */
 export function executeCopyCall(parts: CopyParts, request: CopyRequest, nowMs: number): ApiReply {
-  const { authentication, replica, metadata, maintenance, settings } = parts;
+  const { authentication, replica, metadata, storageTasks, settings } = parts;
   const { log } = metadata;
   // Its log may lack records that it has acknowledged.
   if (replica.isRefetching)
@@ -27,9 +27,9 @@ export function executeCopyCall(parts: CopyParts, request: CopyRequest, nowMs: n
   const refusal =
     caller instanceof ApiRefusal
       ? caller
-      : denialWithoutLeader(parts, caller, Operation.CLUSTER_ACTION);
+      : denialWithoutLeader(parts, caller, AclOperation.CLUSTER_ACTION);
   if (refusal !== null) return refusal.reply;
-  const { latest } = maintenance.snapshots;
+  const { latest } = storageTasks.snapshots;
   const part = readPart(parts, request.range);
   parts.budget.spend((WorkCost.LOG_KILOBYTE * part.bytes.length) / 1024);
   const facts = {
@@ -48,7 +48,7 @@ export function executeCopyCall(parts: CopyParts, request: CopyRequest, nowMs: n
 }
 
 function readPart(
-  { metadata: { log }, maintenance: { snapshots } }: CopyParts,
+  { metadata: { log }, storageTasks: { snapshots } }: CopyParts,
   { what, start }: CopyRequest["range"],
 ) {
   if (what === "snapshot" && snapshots.latest !== null && start < snapshots.latest.sizeBytes) {

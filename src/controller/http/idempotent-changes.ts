@@ -4,7 +4,7 @@
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
-import { Operation } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import { APIS, type Api, type RequestOf } from "../../protocol/apis.ts";
 import { decode, encode, withDefaults } from "../../protocol/codec.ts";
 import { requiredPermission } from "../../state/configs/config-resources.ts";
@@ -21,8 +21,8 @@ import { GATEWAY_RETENTION_MS, type Idempotency, MAX_RETENTION_MS } from "../api
 import { isSuccess } from "../api/response-errors.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { callerTopicPermissions } from "../authorization/caller-topic-permissions.ts";
+import type { ControllerConfig } from "../config/controller-config.ts";
 import type { ApachePeers } from "../quorum/apache-peers.ts";
-import type { ControllerConfig } from "../quorum/controller-config.ts";
 import { replyToGateway } from "../quorum/responder.ts";
 import { withHmac, withoutHmac } from "../reads/delegation-tokens.ts";
 import type { Turn } from "../requests/request.ts";
@@ -252,7 +252,10 @@ function isAuthorized({ api, body, caller }: IdempotentWrite): boolean {
       return (body as RequestOf<typeof api>).topics.some(({ name }) => permissions.mayAlter(name));
     case "incrementalAlterConfigs":
       return (body as RequestOf<typeof api>).resources.some((resource) =>
-        quiet.authorize({ operation: Operation.ALTER_CONFIGS, ...requiredPermission(resource).on }),
+        quiet.authorize({
+          operation: AclOperation.ALTER_CONFIGS,
+          ...requiredPermission(resource).on,
+        }),
       );
     case "createDelegationToken":
       return mayCreateToken(body as RequestOf<typeof api>, {

@@ -10,12 +10,12 @@ import type { ApiAuthentication } from "../authorization/api-authentication.ts";
 import type { Caller } from "../authorization/caller.ts";
 import type { ApacheLeader } from "../following/apache-leader.ts";
 import type { Following } from "../following/following.ts";
-import type { ControllerMetrics } from "../quorum/controller-metrics.ts";
-import type { LocalMetadata } from "../quorum/local-metadata.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
-import type { Scheduler } from "../quorum/scheduler.ts";
 import { CommittedLog } from "../reads/read-log.ts";
 import { logDenial } from "../reads/read-permissions.ts";
+import type { ControllerMetrics } from "../reporting/controller-metrics.ts";
+import type { Scheduler } from "../scheduling/scheduler.ts";
 import { ParkedLogReads } from "./parked-log-reads.ts";
 import { scheduleRead } from "./read-scheduling.ts";
 

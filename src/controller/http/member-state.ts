@@ -3,7 +3,7 @@
  * authorized by a state that may be outdated; see SECURITY.md.
  */
 
-import { Operation } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { allows, decidingRule } from "../../state/acls/standard-authorizer.ts";
 import type { ApiReply } from "../api/api.ts";
@@ -11,8 +11,8 @@ import { ApiRefusal } from "../api/api-refusal.ts";
 import { onCluster } from "../authorization/authorization.ts";
 import { isBrokerPrincipal } from "../authorization/broker-principal.ts";
 import type { Caller } from "../authorization/caller.ts";
-import type { LocalMetadata } from "../quorum/local-metadata.ts";
-import type { Settings } from "../quorum/settings.ts";
+import type { Settings } from "../config/settings.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import { permissionDenial } from "../reads/read-permissions.ts";
 
 export interface MemberParts {
@@ -30,7 +30,9 @@ export function memberState(parts: MemberParts, caller: Caller | ApiRefusal): Ap
   const highWatermark = document.isFollower ? metadata.committedEndOffset : replica.highWatermark;
   const { endOffset: logEndOffset, lastEpoch: logEndEpoch } = metadata.log;
   const refusal =
-    caller instanceof ApiRefusal ? caller : denialWithoutLeader(parts, caller, Operation.DESCRIBE);
+    caller instanceof ApiRefusal
+      ? caller
+      : denialWithoutLeader(parts, caller, AclOperation.DESCRIBE);
   return {
     kind: "member",
     state: {

@@ -4,7 +4,7 @@ import { errorName } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import { requestMemoryBytes } from "../../limits/memory-budget.ts";
-import { Operation } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import { withCause } from "../../protocol/batch-cause.ts";
 import { type Decision, responseOnly } from "../../state/model/decision.ts";
 import { decideOperationChange } from "../../state/operations/decide-operation-change.ts";
@@ -73,7 +73,7 @@ export class OperationRequest implements Request {
 
   /** Requires the permission of AlterPartitionReassignments. */
   authorize({ caller, responder }: Turn): boolean {
-    const denial = permissionDenial(onCluster(Operation.ALTER), caller);
+    const denial = permissionDenial(onCluster(AclOperation.ALTER), caller);
     if (denial !== null) replyToGateway(responder, denial.reply);
     return denial === null;
   }

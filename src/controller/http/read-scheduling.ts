@@ -2,9 +2,9 @@
 
 import type { ApiReply } from "../api/api.ts";
 import type { Caller } from "../authorization/caller.ts";
-import type { ControllerMetrics } from "../quorum/controller-metrics.ts";
-import type { Operation } from "../quorum/operation-queue.ts";
-import type { Scheduler } from "../quorum/scheduler.ts";
+import type { ControllerMetrics } from "../reporting/controller-metrics.ts";
+import type { Scheduler } from "../scheduling/scheduler.ts";
+import type { Task } from "../scheduling/task-queue.ts";
 
 type Reply = (reply: ApiReply) => void;
 
@@ -15,7 +15,7 @@ export function scheduleRead(
   { scheduler, metrics }: { readonly scheduler: Scheduler; readonly metrics: ControllerMetrics },
   caller: Caller,
   reply: Reply,
-  run: Operation["run"],
+  run: Task["run"],
 ): void {
   const onOverload = timingOut(metrics, caller, reply);
   scheduler.schedule({ lane: "read", owner: ownerOf(caller), onOverload, run });
@@ -31,7 +31,7 @@ export function timingOut(
   metrics: ControllerMetrics,
   caller: Caller,
   reply: Reply,
-): Operation["onOverload"] {
+): Task["onOverload"] {
   if (caller.kind === "gateway") return undefined;
   return () => {
     metrics.exceededLimits["request-rate"] += 1;

@@ -2,7 +2,7 @@
 
 import type { WorkBudget } from "../../base/work-budget.ts";
 import { WorkCost } from "../../base/work-budget.ts";
-import { Operation } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { Leadership } from "../active/leadership.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
@@ -14,13 +14,13 @@ import type { ApacheLeader } from "../following/apache-leader.ts";
 import type { Following } from "../following/following.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
 import { permissionDenial } from "../reads/read-permissions.ts";
-import type { Maintenance } from "../storage/maintenance.ts";
+import type { StorageTasks } from "../storage/storage-tasks.ts";
 
 /** A snapshot contains secrets, as the raw log does. */
 const OPERATIONS = {
-  list: Operation.DESCRIBE,
-  create: Operation.ALTER,
-  read: Operation.CLUSTER_ACTION,
+  list: AclOperation.DESCRIBE,
+  create: AclOperation.ALTER,
+  read: AclOperation.CLUSTER_ACTION,
 } as const;
 
 const PART_BYTES = 512 * 1024;
@@ -29,7 +29,7 @@ export interface SnapshotParts {
   readonly replica: Replica;
   readonly leadership: Leadership;
   readonly authentication: ApiAuthentication;
-  readonly maintenance: Maintenance;
+  readonly storageTasks: StorageTasks;
   readonly budget: WorkBudget;
   readonly following: Following | null;
   readonly apacheLeader: ApacheLeader;
@@ -41,7 +41,7 @@ export function executeSnapshotCall(
   { sender, action }: Extract<ApiRequest, { kind: "snapshot" }>,
   nowMs: number,
 ): ApiReply {
-  const { leadership, replica, authentication, maintenance } = parts;
+  const { leadership, replica, authentication, storageTasks } = parts;
   const isServing = leadership.isActive || parts.following !== null || parts.apacheLeader.isServing;
   if (!isServing) return notControllerReply(replica);
   const caller = authentication.authenticate(sender, {
@@ -54,16 +54,16 @@ export function executeSnapshotCall(
       : permissionDenial(onCluster(OPERATIONS[action.what]), caller);
   if (refusal !== null) return refusal.reply;
   if (action.what === "read") return readPart(parts, action, nowMs);
-  if (action.what === "create") maintenance.generator.request(action.endOffset);
-  return { kind: "snapshots", storage: maintenance.facts(nowMs) };
+  if (action.what === "create") storageTasks.generator.request(action.endOffset);
+  return { kind: "snapshots", storage: storageTasks.facts(nowMs) };
 }
 
 function readPart(
-  { maintenance, budget }: SnapshotParts,
+  { storageTasks, budget }: SnapshotParts,
   { id, position }: Extract<SnapshotAction, { what: "read" }>,
   nowMs: number,
 ): ApiReply {
-  const { snapshots } = maintenance;
+  const { snapshots } = storageTasks;
   const snapshot = snapshots.find(id);
   if (snapshot === null) {
     const latest =

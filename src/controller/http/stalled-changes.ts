@@ -2,7 +2,7 @@
 
 import type { Replica } from "../../raft/replica.ts";
 import type { ApiReply } from "../api/api.ts";
-import type { Scheduler } from "../quorum/scheduler.ts";
+import type { Scheduler } from "../scheduling/scheduler.ts";
 
 /** The gateway asks again for 1.5 s, so a slow majority still counts as ready if it commits every 2.5 s. */
 const MAX_UNCOMMITTED_MS = 1000;

@@ -3,7 +3,7 @@
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { requestMemoryBytes } from "../../limits/memory-budget.ts";
-import { Operation } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import { causeRecord } from "../../protocol/batch-cause.ts";
 import { errorFields, responseOnly } from "../../state/model/decision.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
@@ -52,7 +52,7 @@ export class TransferRequest implements Request {
   }
 
   authorize({ caller, responder }: Turn): boolean {
-    const denial = permissionDenial(onCluster(Operation.ALTER), caller);
+    const denial = permissionDenial(onCluster(AclOperation.ALTER), caller);
     if (denial !== null) replyToGateway(responder, denial.reply);
     return denial === null;
   }

@@ -1,6 +1,6 @@
 /** Starts a verification of all voters for the gateway, and reports its progress. */
 
-import { Operation } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
@@ -25,7 +25,7 @@ export function executeVerifyCall(
   if (!comparisons.canStart) return notControllerReply(replica);
   const caller = authentication.authenticate(sender, { request: "Verify", nowMs });
   const refusal =
-    caller instanceof ApiRefusal ? caller : permissionDenial(onCluster(Operation.ALTER), caller);
+    caller instanceof ApiRefusal ? caller : permissionDenial(onCluster(AclOperation.ALTER), caller);
   if (refusal !== null) return refusal.reply;
   if (starts) comparisons.verify(nowMs);
   return { kind: "verification", report: comparisons.report(nowMs) };

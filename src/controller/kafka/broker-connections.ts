@@ -1,6 +1,6 @@
 /** Recognizes the connections of registered brokers, which the failure detector watches and a limit on connections evicts last. */
 
-import { Operation } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import { onCluster } from "../authorization/authorization.ts";
 import type { ConnectionClient } from "../authorization/callers.ts";
 import type { DecodedRequest, FrameParts } from "./kafka-requests.ts";
@@ -27,7 +27,7 @@ export function isFromBroker(
   const isNamed = senderId >= 0 && metadata.view().broker(senderId) !== null;
   if (!isNamed && api !== "envelope") return false;
   const caller = callers.ofConnection(client, { request: "", clientId: "" });
-  return caller.authorize(onCluster(Operation.CLUSTER_ACTION), { quiet: true });
+  return caller.authorize(onCluster(AclOperation.CLUSTER_ACTION), { quiet: true });
 }
 
 /** Shows a request to the failure detector. A client without CLUSTER_ACTION never counts as a broker. */

@@ -10,7 +10,7 @@ import type { Leadership } from "../active/leadership.ts";
 import type { VerifiedCredentials } from "../api/request-identity.ts";
 import type { TokenOwner } from "../authorization/callers.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
-import type { LocalMetadata } from "../quorum/local-metadata.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import type { KafkaConnection } from "./kafka-connection.ts";
 
 /** The reason for closing a connection. It does not reveal what has happened to the token. */

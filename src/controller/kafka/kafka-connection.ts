@@ -10,8 +10,8 @@ import { ANONYMOUS } from "../../state/model/principal.ts";
 import type { VerifiedCredentials } from "../api/request-identity.ts";
 import type { ConnectionClient } from "../authorization/callers.ts";
 import { clientHost } from "../authorization/client-host.ts";
+import type { ControllerConfig } from "../config/controller-config.ts";
 import { usesSasl } from "../properties/listeners.ts";
-import type { ControllerConfig } from "../quorum/controller-config.ts";
 import type { Responder } from "../quorum/responder.ts";
 
 /** A client with more requests in flight is disconnected. Kafka's own clients have at most 100. */

@@ -6,7 +6,7 @@ import { MalformedError } from "../../base/malformed-error.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { APIS, type Api, type ApiName, type RequestOf } from "../../protocol/apis.ts";
 import { decode, supports } from "../../protocol/codec.ts";
-import { defaultPrincipalData } from "../../protocol/messages/connection/default-principal-data.ts";
+import { defaultPrincipalData } from "../../protocol/messages/connection.ts";
 import {
   encodeResponse,
   encodeResponseFrame,

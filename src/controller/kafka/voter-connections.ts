@@ -5,7 +5,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
-import { Operation } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import type { RequestOf } from "../../protocol/apis.ts";
 import {
   type ControllerCall,
@@ -19,10 +19,10 @@ import type { RelayedCallEffect } from "../api/relayed-call.ts";
 import { onCluster } from "../authorization/authorization.ts";
 import type { Callers } from "../authorization/callers.ts";
 import { type LocalState, voterRefusal } from "../authorization/voter-rights.ts";
+import type { ControllerConfig } from "../config/controller-config.ts";
 import type { PeerMessages } from "../health/peer-messages.ts";
-import type { ControllerConfig } from "../quorum/controller-config.ts";
-import { clipped } from "../quorum/event-lines.ts";
-import type { EventLog } from "../quorum/event-log.ts";
+import { clipped } from "../reporting/event-lines.ts";
+import type { EventLog } from "../reporting/event-log.ts";
 import { hasHadLeader } from "../restore/generation.ts";
 import type { KafkaConnection } from "./kafka-connection.ts";
 import type { DecodedRequest } from "./kafka-requests.ts";
@@ -177,7 +177,7 @@ export class VoterConnections {
     const caller = this.#options
       .parts()
       ?.callers.ofConnection(client, { request: "", clientId: "" });
-    return caller?.authorize(onCluster(Operation.CLUSTER_ACTION), { quiet: true }) === true;
+    return caller?.authorize(onCluster(AclOperation.CLUSTER_ACTION), { quiet: true }) === true;
   }
 
   /** An Apache controller names no generation. After an import, it can only be a former voter. */

@@ -7,7 +7,7 @@
 import type { ApiName, RequestOf } from "../../protocol/apis.ts";
 import { soleMetadataPartition } from "../../raft/metadata-partition.ts";
 import type { Replica } from "../../raft/replica.ts";
-import type { ControllerConfig } from "../quorum/controller-config.ts";
+import type { ControllerConfig } from "../config/controller-config.ts";
 
 /** The replica id of an anonymous observer: it gets committed records, and the leader does not track its progress. */
 const NO_REPLICA_ID = -1;

@@ -5,6 +5,7 @@ import { isUuid, ZERO_UUID } from "../../base/uuid.ts";
 import { confirmationIn, confirmationRequest } from "../../raft/kafka-substitutes.ts";
 import type { Endpoint, ReplicaKey } from "../../raft/membership/voter-set.ts";
 import type { Replica } from "../../raft/replica.ts";
+import type { Settings } from "../config/settings.ts";
 import {
   ENDPOINT,
   ID,
@@ -13,7 +14,6 @@ import {
   type Receiver,
 } from "../health/peer-messages.ts";
 import { isHosted } from "../quorum/hosted-quorum.ts";
-import type { Settings } from "../quorum/settings.ts";
 
 export interface Identity extends ReplicaKey {
   readonly clusterId: string;

@@ -10,12 +10,12 @@ import { hasSameEndpoints } from "../../raft/membership/peer-endpoints.ts";
 import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { KRAFT_VERSION } from "../../state/features/features.ts";
+import type { Settings } from "../config/settings.ts";
 import type { CloneWatch } from "../health/clone-watch.ts";
 import type { PeerMessages } from "../health/peer-messages.ts";
-import { clipped } from "../quorum/event-lines.ts";
-import type { EventLog } from "../quorum/event-log.ts";
-import type { LocalMetadata } from "../quorum/local-metadata.ts";
-import type { Settings } from "../quorum/settings.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
+import { clipped } from "../reporting/event-lines.ts";
+import type { EventLog } from "../reporting/event-log.ts";
 import { missingRegistration, REGISTRATION_CHECK_INTERVAL_MS } from "./own-registration.ts";
 
 interface OwnMembershipParts {

@@ -10,8 +10,8 @@ import type { Voter } from "../../raft/membership/voter-set.ts";
 import { SUPPORTED_FEATURES } from "../../state/features/features.ts";
 import { recordVersion } from "../../state/features/metadata-version.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
-import { securityProtocolId } from "../quorum/membership.ts";
-import type { Settings } from "../quorum/settings.ts";
+import { securityProtocolId } from "../config/membership.ts";
+import type { Settings } from "../config/settings.ts";
 
 /** How often a controller compares its registration with the log, in which a client can replace or remove it. */
 export const REGISTRATION_CHECK_INTERVAL_MS = 5000;

@@ -13,11 +13,11 @@ import { majorityOf } from "../../raft/progress/high-watermark.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { VoterChange } from "../../raft/voter-change.ts";
 import { KRAFT_FEATURE } from "../../state/features/features.ts";
+import type { Settings } from "../config/settings.ts";
 import type { PeerMessages } from "../health/peer-messages.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import { VOTER_PRINCIPALS_PROPERTY } from "../properties/voter-principals.ts";
 import { isHosted } from "../quorum/hosted-quorum.ts";
-import type { LocalMetadata } from "../quorum/local-metadata.ts";
-import type { Settings } from "../quorum/settings.ts";
 import { checkIdentity } from "./identity-check.ts";
 
 export interface VoterChangeParts {

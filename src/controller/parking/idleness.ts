@@ -49,15 +49,15 @@ export class Idleness {
     // The intervals of this work begin at each start, so a cluster that runs only briefly would never do it.
     this.#hasCleanedUp = true;
     parts.leadership.active?.expireSoon(nowMs);
-    parts.maintenance.cleanSoon(nowMs);
+    parts.storageTasks.cleanSoon(nowMs);
     return BUSY_PAUSE_MS;
   }
 }
 
 function hasWork(parts: ControllerParts, nowMs: number): boolean {
-  const { faults, log, maintenance, metadata, replica, scheduler, settings } = parts;
+  const { faults, log, storageTasks, metadata, replica, scheduler, settings } = parts;
   // A fault is in memory. It must stay visible, and its repair must continue.
-  if (faults.current.length > 0 || !log.isApplied || maintenance.hasWork) return true;
+  if (faults.current.length > 0 || !log.isApplied || storageTasks.hasWork) return true;
   if (scheduler.nextDeadlineMs() <= nowMs) return true;
   if (!replica.isLeader) return false;
   if (!parts.leadership.isActive || replica.highWatermark < log.endOffset) return true;

@@ -6,8 +6,8 @@ import type { MetadataView } from "../../state/model/metadata-view.ts";
 import type { ApiReply, ApiRequest } from "../api/api.ts";
 import type { ParkedState } from "../api/parked.ts";
 import { tokenRefusal } from "../authorization/api-authentication.ts";
+import { ApplyingLog } from "../metadata/applying-log.ts";
 import type { NodeStores } from "../node-stores.ts";
-import { ApplyingLog } from "../quorum/applying-log.ts";
 import { isActivity } from "./activity.ts";
 
 interface ParkedOptions {

@@ -7,6 +7,7 @@ import * as v from "valibot";
 import type { Sql } from "../../base/sql.ts";
 import { majorityOf } from "../../raft/progress/high-watermark.ts";
 import type { ParkedState } from "../api/parked.ts";
+import { controllerConfig } from "../config/controller-config.ts";
 import { createControllerNode, type OpenNode } from "../controller-node.ts";
 import type { ControllerParts } from "../controller-parts.ts";
 import {
@@ -23,7 +24,6 @@ import type {
   NodeOptions,
   SendBeforeWrite,
 } from "../node-event.ts";
-import { controllerConfig } from "../quorum/controller-config.ts";
 import { BUSY_PAUSE_MS, Idleness, parkedStateOf } from "./idleness.ts";
 
 interface ParkRequest {

@@ -7,8 +7,8 @@ import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { METADATA_FEATURE, MetadataVersion } from "../../state/features/metadata-version.ts";
 import type { ControllerState } from "../../state/model/metadata-view.ts";
-import type { LocalMetadata } from "./local-metadata.ts";
-import type { Settings } from "./settings.ts";
+import type { Settings } from "../config/settings.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
 
 /** What the ApiVersions response of a controller reveals. Kafka 3.9 has no pre-votes (KIP-996). */
 export type PeerSoftware = "quorate" | "apache" | "apache-without-pre-votes";

@@ -6,8 +6,8 @@
 import type { ApiName, ResponseInit } from "../../protocol/apis.ts";
 import { type Endpoint, endpointOn } from "../../raft/membership/voter-set.ts";
 import type { Replica } from "../../raft/replica.ts";
-import type { LocalMetadata } from "./local-metadata.ts";
-import type { Settings } from "./settings.ts";
+import type { Settings } from "../config/settings.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
 
 interface EndpointParts {
   readonly settings: Settings;

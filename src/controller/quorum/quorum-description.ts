@@ -1,16 +1,16 @@
 /** Describes the quorum for the HTTP API. */
 
-import { METADATA_TOPIC } from "../../base/metadata-topic.ts";
+import { METADATA_TOPIC } from "../../base/uuid.ts";
 import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import { APIS, type ResponseOf } from "../../protocol/apis.ts";
 import { withDefaults } from "../../protocol/codec.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { ControllerEndpoint } from "../api/controller-facts.ts";
 import type { QuorumDescription, QuorumReplica } from "../api/read-result.ts";
+import type { Settings } from "../config/settings.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import type { ElectionHistory } from "./election-history.ts";
 import { bootstrapEndpointsOf } from "./hosted-quorum.ts";
-import type { LocalMetadata } from "./local-metadata.ts";
-import type { Settings } from "./settings.ts";
 
 export interface QuorumParts {
   readonly settings: Settings;

@@ -5,7 +5,7 @@
 
 import type { Batch } from "../../protocol/record-batch.ts";
 import type { BatchPosition } from "../api/log-record.ts";
-import type { ApplyingLog } from "../quorum/applying-log.ts";
+import type { ApplyingLog } from "../metadata/applying-log.ts";
 
 const MIN_CACHED_BYTES = 32_768;
 const MAX_CACHED_BATCHES = 256;

@@ -12,7 +12,7 @@ import {
   readRecords,
 } from "../../protocol/record-batch.ts";
 import type { LogRecordJson } from "../api/log-record.ts";
-import type { ApplyingLog } from "../quorum/applying-log.ts";
+import type { ApplyingLog } from "../metadata/applying-log.ts";
 import { causeOf, recordJson } from "./record-json.ts";
 
 /** A batch that decodes each record on first use and keeps it. */

@@ -2,8 +2,8 @@
 
 import type { Steps } from "../../base/steps.ts";
 import { MinIsr, type MinIsrCounts, searchIncompleteIsrs } from "../../state/partitions/min-isr.ts";
-import type { LocalMetadata } from "../quorum/local-metadata.ts";
-import type { Scheduler } from "../quorum/scheduler.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
+import type { Scheduler } from "../scheduling/scheduler.ts";
 
 interface GaugeParts {
   readonly metadata: LocalMetadata;

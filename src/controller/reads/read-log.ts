@@ -9,7 +9,7 @@ import { excessSize, MAX_PAGE_SIZE, SIZE_PER_STEP } from "../../state/model/text
 import type { ApiReply, LogFilter } from "../api/api.ts";
 import type { LogRecordJson } from "../api/log-record.ts";
 import { jsonOfLog } from "../api/result-json.ts";
-import type { ApplyingLog } from "../quorum/applying-log.ts";
+import type { ApplyingLog } from "../metadata/applying-log.ts";
 import { type DecodedBatch, DecodedBatchCache } from "./decoded-batch-cache.ts";
 import type { IdleRuns } from "./idle-runs.ts";
 import { concernsBroker, concernsTopic, dataOf, type StateAroundBatch } from "./log-filter.ts";

@@ -1,7 +1,7 @@
 /** Executes metadata reads of the gateway on a view of the committed state. */
 
 import { mapSteps, type Steps } from "../../base/steps.ts";
-import { Operation } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import type { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
 import type { TokenHmacs } from "../../state/credentials/token-hmacs.ts";
 import { SUPPORTED_FEATURES } from "../../state/features/features.ts";
@@ -45,7 +45,7 @@ import { readAbsentBrokers, readSurvey } from "./read-surveys.ts";
 import { withReplicationFactors } from "./replication-factors.ts";
 import { type TopicVisibility, visibleTopics } from "./visible-topics.ts";
 
-const { DESCRIBE, DESCRIBE_CONFIGS } = Operation;
+const { DESCRIBE, DESCRIBE_CONFIGS } = AclOperation;
 
 interface ReadContext {
   readonly clusterId: string;

@@ -3,7 +3,7 @@
 import { ErrorCode, errorName } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { mapSteps, type Steps } from "../../base/steps.ts";
-import { Operation } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
 import type { OperationStatus } from "../../state/operations/operation-status.ts";
 import type { Goal, Plan } from "../../state/planning/plan.ts";
@@ -113,5 +113,5 @@ function visiblePartition(
 
 /** Does not log denials: the caller has not requested these topics. */
 function mayDescribe(caller: Caller, topic: string | null): boolean {
-  return topic !== null && caller.authorize(onTopic(Operation.DESCRIBE, topic), { quiet: true });
+  return topic !== null && caller.authorize(onTopic(AclOperation.DESCRIBE, topic), { quiet: true });
 }

@@ -4,7 +4,7 @@
  */
 
 import type { ErrorName } from "../../base/error-code.ts";
-import { nameOf, Operation, ResourceType } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation, nameOf, ResourceType } from "../../protocol/acl-vocabulary.ts";
 import type { AuthorizedAction } from "../../state/acls/authorizer.ts";
 import type { ConfigResourceRef, MetadataRead, ReadOf, TaggedResource } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
@@ -13,7 +13,7 @@ import type { Caller } from "../authorization/caller.ts";
 import { tokenIdOf } from "../authorization/caller.ts";
 import { callerTopicPermissions } from "../authorization/caller-topic-permissions.ts";
 
-const { ALTER, CLUSTER_ACTION, DESCRIBE, DESCRIBE_CONFIGS, READ } = Operation;
+const { ALTER, CLUSTER_ACTION, DESCRIBE, DESCRIBE_CONFIGS, READ } = AclOperation;
 
 /** Null for a read without a required permission: its result omits what the caller may not see. */
 type RequiredActions = {
@@ -134,7 +134,7 @@ const DENIALS: Readonly<Record<number, readonly [error: ErrorName, what: string]
 
 function denied({ operation, resourceType }: AuthorizedAction): ApiRefusal {
   const [error, what] = DENIALS[resourceType] ?? ["CLUSTER_AUTHORIZATION_FAILED", "cluster"];
-  const message = `Not authorized: ${nameOf(Operation, operation)} permission on the ${what} is required.`;
+  const message = `Not authorized: ${nameOf(AclOperation, operation)} permission on the ${what} is required.`;
   return new ApiRefusal({ kind: "refused", error, message });
 }
 

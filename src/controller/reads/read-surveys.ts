@@ -2,7 +2,7 @@
 
 import { SeededMap } from "../../base/seeded-keys.ts";
 import type { Steps } from "../../base/steps.ts";
-import { Operation } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import type { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
 import { absentBrokers, StopCheck } from "../../state/brokers/stop-check.ts";
 import { ConfigSource, effectiveTopicConfigs } from "../../state/configs/effective-config.ts";
@@ -130,8 +130,8 @@ function* readStopRisks(
     visibilityById(view, {
       isVisible: (topic) => caller.authorize(onTopic(operation, topic), { quiet: true }),
     });
-  const mayDescribe = permission(Operation.DESCRIBE);
-  const mayDescribeConfigs = permission(Operation.DESCRIBE_CONFIGS);
+  const mayDescribe = permission(AclOperation.DESCRIBE);
+  const mayDescribeConfigs = permission(AclOperation.DESCRIBE_CONFIGS);
   const check = new StopCheck(view, brokerIds, absentIds);
   const avoidable: NamedRisk[] = [];
   const unavoidable: NamedRisk[] = [];

@@ -5,7 +5,7 @@ import type { MetadataView } from "../../state/model/metadata-view.ts";
 import type { Consistency } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
-import type { LocalMetadata } from "../quorum/local-metadata.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import { positionAt } from "./batch-positions.ts";
 
 export type OffsetConsistency = Exclude<Consistency, { kind: "committed" }>;

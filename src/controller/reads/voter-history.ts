@@ -6,7 +6,7 @@ import type { BatchCause } from "../../protocol/batch-cause.ts";
 import { type Batch, readRecords } from "../../protocol/record-batch.ts";
 import { type Voter, votersIn } from "../../raft/membership/voter-set.ts";
 import type { VoterSetChange, VoterSetEntry } from "../api/log-record.ts";
-import type { ApplyingLog } from "../quorum/applying-log.ts";
+import type { ApplyingLog } from "../metadata/applying-log.ts";
 import { causeOf } from "./record-json.ts";
 
 /** The requests whose cause follows the control batch. */

@@ -7,14 +7,14 @@ import { SeededMap } from "../../base/seeded-keys.ts";
 import type { Steps } from "../../base/steps.ts";
 import { RATE } from "../../limits/limits.ts";
 import { RateLimit } from "../../limits/rate-limit.ts";
-import { Operation as AclOperation } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import type { Leadership } from "../active/leadership.ts";
 import { onCluster } from "../authorization/authorization.ts";
 import { type Caller, isExemptFromQuotas } from "../authorization/caller.ts";
-import type { ControllerMetrics } from "../quorum/controller-metrics.ts";
-import type { Operation } from "../quorum/operation-queue.ts";
-import type { Scheduler } from "../quorum/scheduler.ts";
-import type { Settings } from "../quorum/settings.ts";
+import type { Settings } from "../config/settings.ts";
+import type { ControllerMetrics } from "../reporting/controller-metrics.ts";
+import type { Scheduler } from "../scheduling/scheduler.ts";
+import type { Task } from "../scheduling/task-queue.ts";
 import type { Request } from "./request.ts";
 
 export interface RateParts {
@@ -31,8 +31,8 @@ export class ChangeRate {
   readonly #parts: RateParts;
   readonly #bytes: RateLimit;
   /** The delayed changes of each principal. Only the first one is known to the scheduler. */
-  readonly #delayed = new SeededMap<string, Operation[]>();
-  readonly #principalOf = new Map<Operation, string>();
+  readonly #delayed = new SeededMap<string, Task[]>();
+  readonly #principalOf = new Map<Task, string>();
 
   constructor(parts: RateParts) {
     this.#parts = parts;
@@ -49,7 +49,7 @@ export class ChangeRate {
   }
 
   /** To be called in each turn of a change. `onEnd` must follow its last turn. */
-  admit(change: Operation, caller: Caller, receivedMs: number): Admission {
+  admit(change: Task, caller: Caller, receivedMs: number): Admission {
     const { scheduler, metrics } = this.#parts;
     const { nowMs } = scheduler;
     const { principal } = caller;
@@ -70,7 +70,7 @@ export class ChangeRate {
     return "delayed";
   }
 
-  wasDelayed(change: Operation): boolean {
+  wasDelayed(change: Task): boolean {
     return this.#principalOf.has(change);
   }
 
@@ -94,7 +94,7 @@ export class ChangeRate {
   }
 
   /** Gives the next delayed change of the same principal its turn. */
-  onEnd(change: Operation): void {
+  onEnd(change: Task): void {
     const principal = this.#principalOf.get(change);
     if (principal === undefined) return;
     this.#principalOf.delete(change);

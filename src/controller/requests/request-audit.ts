@@ -8,8 +8,8 @@ import { lastCommitted, type OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 import { firstErrorCode } from "../api/response-errors.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { clientHost } from "../authorization/client-host.ts";
-import type { AuditedRequest, AuditLog } from "../quorum/audit-log.ts";
 import type { Responder } from "../quorum/responder.ts";
+import type { AuditedRequest, AuditLog } from "../reporting/audit-log.ts";
 import type { Request } from "./request.ts";
 
 const UNKNOWN_OUTCOMES = ["REQUEST_TIMED_OUT", "NOT_CONTROLLER"];

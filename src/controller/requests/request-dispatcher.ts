@@ -8,7 +8,7 @@ import { SeededMap } from "../../base/seeded-keys.ts";
 import { complete, type Steps } from "../../base/steps.ts";
 import type { MemoryBudget } from "../../limits/memory-budget.ts";
 import { MemoryPool } from "../../limits/memory-pool.ts";
-import { Operation as AclOperation } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { isRoutineHeartbeat } from "../../state/brokers/decide-broker-heartbeat.ts";
 import { departureContext } from "../active/broker-monitor.ts";
@@ -17,8 +17,8 @@ import type { ApiAuthentication } from "../authorization/api-authentication.ts";
 import { onCluster } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
-import type { Operation } from "../quorum/operation-queue.ts";
 import { type Responder, replyToGateway } from "../quorum/responder.ts";
+import type { Task } from "../scheduling/task-queue.ts";
 import { ChangeRate, type RateParts } from "./change-rate.ts";
 import { type Heartbeat, ownerOfIdentity, type Request } from "./request.ts";
 import { type AuditParts, auditingResponder } from "./request-audit.ts";
@@ -30,7 +30,7 @@ interface DispatcherParts extends AuditParts, RateParts {
 }
 
 /** A request in the queue of the scheduler. */
-interface Queued extends Operation {
+interface Queued extends Task {
   readonly request: Request;
   readonly owner: string;
   readonly receivedMs: number;

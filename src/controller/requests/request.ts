@@ -4,10 +4,10 @@ import type { Steps } from "../../base/steps.ts";
 import type { RequestOf } from "../../protocol/apis.ts";
 import type { RequestIdentity } from "../api/request-identity.ts";
 import type { Caller } from "../authorization/caller.ts";
-import type { Operation } from "../quorum/operation-queue.ts";
 import type { Responder } from "../quorum/responder.ts";
+import type { Task } from "../scheduling/task-queue.ts";
 
-export type Scheduling = Pick<Operation, "lane" | "isDivisible">;
+export type Scheduling = Pick<Task, "lane" | "isDivisible">;
 
 /**
  * The sender of an HTTP change. It is authenticated in the turn of its request, on the state by which the change is decided, so

@@ -8,7 +8,7 @@ import { voterSetRecords } from "../../raft/leading.ts";
 import { KRAFT_VERSION } from "../../state/features/features.ts";
 import type { FormatDocument } from "../api/format-document.ts";
 import type { RestoreOrigin } from "../api/restore.ts";
-import { votersOf } from "../quorum/membership.ts";
+import { votersOf } from "../config/membership.ts";
 
 /** The highest epoch that can be taken over. It leaves room for a hundred million elections. */
 export const MAX_SOURCE_EPOCH = 2_000_000_000;

@@ -3,10 +3,10 @@
 import type { Replica } from "../../raft/replica.ts";
 import type { ApiAuthentication } from "../authorization/api-authentication.ts";
 import { isUsable } from "../authorization/voter-rights.ts";
+import type { Settings } from "../config/settings.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
-import type { LocalMetadata } from "../quorum/local-metadata.ts";
-import type { Scheduler } from "../quorum/scheduler.ts";
-import type { Settings } from "../quorum/settings.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
+import type { Scheduler } from "../scheduling/scheduler.ts";
 
 export interface SaslParts {
   readonly settings: Settings;

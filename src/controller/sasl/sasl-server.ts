@@ -2,8 +2,8 @@
 
 import { FailedLogins } from "../../limits/failed-logins.ts";
 import type { MechanismConfig } from "../properties/sasl-config.ts";
-import type { ControllerMetrics } from "../quorum/controller-metrics.ts";
-import { clipped } from "../quorum/event-lines.ts";
+import type { ControllerMetrics } from "../reporting/controller-metrics.ts";
+import { clipped } from "../reporting/event-lines.ts";
 import { verifyPlain } from "./plain-server.ts";
 import { type MechanismServer, type SaslOutcome, violation } from "./sasl-outcome.ts";
 import type { SaslParts } from "./sasl-parts.ts";

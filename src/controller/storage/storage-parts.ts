@@ -6,11 +6,11 @@ import type { Replica } from "../../raft/replica.ts";
 import type { StoredLog } from "../../raft/storage/raft-log.ts";
 import type { Snapshots } from "../../raft/storage/snapshots.ts";
 import type { CountedStore } from "../../state/table/counted-store.ts";
+import type { ControllerConfig } from "../config/controller-config.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
-import type { ControllerConfig } from "../quorum/controller-config.ts";
-import type { EventLog } from "../quorum/event-log.ts";
-import type { LocalMetadata } from "../quorum/local-metadata.ts";
-import type { Scheduler } from "../quorum/scheduler.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
+import type { EventLog } from "../reporting/event-log.ts";
+import type { Scheduler } from "../scheduling/scheduler.ts";
 import type { Verification } from "../verification/verification.ts";
 
 export interface StorageParts {

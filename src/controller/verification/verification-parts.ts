@@ -9,10 +9,10 @@ import type { VersionedStore } from "../../state/table/versioned-store.ts";
 import type { Fault } from "../api/faults.ts";
 import type { Faults } from "../health/faults.ts";
 import type { PeerMessages } from "../health/peer-messages.ts";
-import type { ControllerMetrics } from "../quorum/controller-metrics.ts";
-import type { EventLog } from "../quorum/event-log.ts";
-import type { LocalMetadata } from "../quorum/local-metadata.ts";
-import type { Scheduler } from "../quorum/scheduler.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
+import type { ControllerMetrics } from "../reporting/controller-metrics.ts";
+import type { EventLog } from "../reporting/event-log.ts";
+import type { Scheduler } from "../scheduling/scheduler.ts";
 import type { ScrubPositionStore } from "./scrub-position.ts";
 
 export interface VerificationParts {

@@ -2,8 +2,8 @@
 
 import type { Steps } from "../../base/steps.ts";
 import {
+  AclOperation,
   nameOf,
-  Operation,
   PatternType,
   Permission,
   ResourceType,
@@ -65,7 +65,7 @@ export function hasUnknownPattern({ resourceType, patternType }: AclFilter): boo
 
 /** True when the operation or the permission type of the filter is unknown. */
 export function hasUnknownEntry({ operation, permissionType }: AclFilter): boolean {
-  return isUnknown(Operation, operation) || isUnknown(Permission, permissionType);
+  return isUnknown(AclOperation, operation) || isUnknown(Permission, permissionType);
 }
 
 function isUnknown(table: Readonly<Record<string, number>>, value: number): boolean {
@@ -87,7 +87,7 @@ export function matchesFilter(acl: AclState, filter: AclFilter): boolean {
     matchesPattern(acl, filter) &&
     (filter.principal === null || filter.principal === acl.principal) &&
     (filter.host === null || filter.host === acl.host) &&
-    (filter.operation === Operation.ANY || filter.operation === acl.operation) &&
+    (filter.operation === AclOperation.ANY || filter.operation === acl.operation) &&
     (filter.permissionType === Permission.ANY || filter.permissionType === acl.permissionType)
   );
 }

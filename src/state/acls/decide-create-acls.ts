@@ -7,9 +7,9 @@ import { CompoundKeys } from "../../base/seeded-keys.ts";
 import { mapSteps, type Steps } from "../../base/steps.ts";
 import { randomUuid } from "../../base/uuid.ts";
 import {
+  AclOperation,
   CLUSTER_NAME,
   nameOf,
-  Operation,
   PatternType,
   Permission,
   ResourceType,
@@ -80,7 +80,7 @@ function isFilter(creation: Creation): boolean {
     creation.resourceType === ResourceType.ANY ||
     creation.resourcePatternType === ANY ||
     creation.resourcePatternType === MATCH ||
-    creation.operation === Operation.ANY ||
+    creation.operation === AclOperation.ANY ||
     creation.permissionType === Permission.ANY
   );
 }
@@ -97,7 +97,7 @@ function entryRefusal(creation: Creation, view: MetadataView): Refusal | null {
   const unknown = [
     ["resourceType", nameOf(ResourceType, creation.resourceType)],
     ["patternType", nameOf(PatternType, creation.resourcePatternType)],
-    ["operation", nameOf(Operation, creation.operation)],
+    ["operation", nameOf(AclOperation, creation.operation)],
     ["permissionType", nameOf(Permission, creation.permissionType)],
   ].find(([, name]) => name === "UNKNOWN");
   if (unknown !== undefined) return invalid(`Invalid ${unknown.join(" ")}`);

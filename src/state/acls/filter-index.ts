@@ -1,7 +1,12 @@
 /** Finds the filters that match an ACL without comparing it with each of them: a tree with one level for each field. */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
-import { Operation, PatternType, Permission, ResourceType } from "../../protocol/acl-vocabulary.ts";
+import {
+  AclOperation,
+  PatternType,
+  Permission,
+  ResourceType,
+} from "../../protocol/acl-vocabulary.ts";
 import type { AclPattern, AclState } from "../model/metadata-view.ts";
 import type { AclFilter } from "./acl-filter.ts";
 
@@ -27,7 +32,7 @@ export class FilterIndex<T> {
       filter.host,
       resourceType === ResourceType.ANY ? null : resourceType,
       isAnyPattern ? null : patternType,
-      filter.operation === Operation.ANY ? null : filter.operation,
+      filter.operation === AclOperation.ANY ? null : filter.operation,
       filter.permissionType === Permission.ANY ? null : filter.permissionType,
     ];
     let branch = this.#root;

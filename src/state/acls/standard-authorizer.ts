@@ -6,8 +6,8 @@
 
 import { BoundedCache } from "../../base/bounded-cache.ts";
 import {
+  AclOperation,
   nameOf,
-  Operation,
   PatternType,
   Permission,
   ResourceType,
@@ -30,10 +30,16 @@ export const DENIED_BY_DEFAULT: Rule = { kind: "default", allowed: false };
 /** By operation, those whose ALLOW implies it; a DENY implies no other operation. */
 const IMPLIED_BY: ReadonlyMap<number, readonly number[]> = new Map([
   [
-    Operation.DESCRIBE,
-    [Operation.DESCRIBE, Operation.READ, Operation.WRITE, Operation.DELETE, Operation.ALTER],
+    AclOperation.DESCRIBE,
+    [
+      AclOperation.DESCRIBE,
+      AclOperation.READ,
+      AclOperation.WRITE,
+      AclOperation.DELETE,
+      AclOperation.ALTER,
+    ],
   ],
-  [Operation.DESCRIBE_CONFIGS, [Operation.DESCRIBE_CONFIGS, Operation.ALTER_CONFIGS]],
+  [AclOperation.DESCRIBE_CONFIGS, [AclOperation.DESCRIBE_CONFIGS, AclOperation.ALTER_CONFIGS]],
 ]);
 
 /** True when the rule allows the operation. */
@@ -117,7 +123,7 @@ function compareTexts(a: string, b: string): number {
 function matches(acl: AclState, { principal, host }: PrincipalAndHost, operation: number): boolean {
   if (acl.principal !== principal && acl.principal !== WILDCARD_PRINCIPAL) return false;
   if (acl.host !== WILDCARD && acl.host !== host && !isInCidr(host, acl.host)) return false;
-  if (acl.operation === Operation.ALL || acl.operation === operation) return true;
+  if (acl.operation === AclOperation.ALL || acl.operation === operation) return true;
   if (acl.permissionType !== Permission.ALLOW) return false;
   return IMPLIED_BY.get(operation)?.includes(acl.operation) ?? false;
 }
@@ -137,7 +143,7 @@ export function ruleText(rule: Rule): string {
         `patternType=${nameOf(PatternType, patternType)}`,
         `principal=${principal}`,
         `host=${host}`,
-        `operation=${nameOf(Operation, rule.acl.operation)}`,
+        `operation=${nameOf(AclOperation, rule.acl.operation)}`,
         `permissionType=${nameOf(Permission, rule.acl.permissionType)}`,
       ];
       return `MatchingAcl(acl=StandardAcl[${fields.join(", ")}])`;

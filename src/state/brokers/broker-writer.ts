@@ -2,10 +2,12 @@
 
 import { assert, present } from "../../base/assert.ts";
 import { type Uuid, uuidToBytes } from "../../base/uuid.ts";
-import type { BrokerMaintenanceRecord } from "../../protocol/records/brokers/broker-maintenance-record.ts";
-import type { BrokerRegistrationChangeRecord } from "../../protocol/records/brokers/broker-registration-change-record.ts";
-import type { RegisterBrokerRecord } from "../../protocol/records/brokers/register-broker-record.ts";
-import type { RegisterControllerRecord } from "../../protocol/records/brokers/register-controller-record.ts";
+import type {
+  BrokerMaintenanceRecord,
+  BrokerRegistrationChangeRecord,
+  RegisterBrokerRecord,
+  RegisterControllerRecord,
+} from "../../protocol/records/brokers.ts";
 import type { BrokerState, FeatureRange } from "../model/metadata-view.ts";
 import type { RowEdits } from "../table/row-edits.ts";
 import { brokerRow, maintenanceOf } from "../table/rows/broker-row.ts";

@@ -3,7 +3,7 @@
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { mapSteps, type Steps } from "../../base/steps.ts";
-import { CLUSTER_NAME, Operation, ResourceType } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation, CLUSTER_NAME, ResourceType } from "../../protocol/acl-vocabulary.ts";
 import type { AuthorizedAction } from "../acls/authorizer.ts";
 import { parseInteger } from "../java/java-text.ts";
 import { errorFields } from "../model/decision.ts";
@@ -117,7 +117,7 @@ function alterRefusal(resource: RequestedResource, permissions: ConfigPermission
     return new Refusal(ErrorCode.INVALID_REQUEST, message);
   }
   const { on, denied } = requiredPermission(resource);
-  return permissions.authorize({ operation: Operation.ALTER_CONFIGS, ...on }) ? null : denied;
+  return permissions.authorize({ operation: AclOperation.ALTER_CONFIGS, ...on }) ? null : denied;
 }
 
 interface LoggerChange {
@@ -133,7 +133,7 @@ export function loggerRefusal(
   { nodeId, permissions }: { readonly nodeId: number; readonly permissions: ConfigPermissions },
 ): Refusal | null {
   const { on, denied } = requiredPermission({ resourceType: BROKER_LOGGER, resourceName });
-  if (!permissions.authorize({ operation: Operation.CLUSTER_ACTION, ...on })) return denied;
+  if (!permissions.authorize({ operation: AclOperation.CLUSTER_ACTION, ...on })) return denied;
   const malformed = (message: string): Refusal => new Refusal(ErrorCode.INVALID_REQUEST, message);
   const id = parseInteger(resourceName, "INT");
   if (id === null) return malformed(`Node id must be an integer, but it is: ${resourceName}`);

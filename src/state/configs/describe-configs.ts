@@ -5,7 +5,7 @@ import { Refusal } from "../../base/refusal.ts";
 import { SeededSet } from "../../base/seeded-keys.ts";
 import { countSteps, type Steps } from "../../base/steps.ts";
 import { SIZE } from "../../limits/limits.ts";
-import { Operation } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import { RESPONSE_TOO_LARGE } from "../../protocol/schema/encoded-arrays.ts";
 import { parseInteger } from "../java/java-text.ts";
@@ -58,7 +58,7 @@ export function* describeConfigs(
   for (const resource of resources) {
     if (results.length + denied.length > 0) yield;
     const required = requiredPermission(resource);
-    if (!permissions.authorize({ operation: Operation.DESCRIBE_CONFIGS, ...required.on })) {
+    if (!permissions.authorize({ operation: AclOperation.DESCRIBE_CONFIGS, ...required.on })) {
       denied.push(resultOf(resource, required.denied));
       continue;
     }

@@ -5,7 +5,7 @@ import { ErrorCode } from "../../base/error-code.ts";
 import type { Prng } from "../../base/prng.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { randomUuid } from "../../base/uuid.ts";
-import { Operation, ResourceType } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation, ResourceType } from "../../protocol/acl-vocabulary.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import { MAX_STRING_BYTES } from "../../protocol/schema/value-codec.ts";
 import type { AuthorizedAction } from "../acls/authorizer.ts";
@@ -146,7 +146,7 @@ function permissionRefusal(
   if (!mayRequestTokens) return new Refusal(ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED);
   if (owner === principal) return null;
   const allowed = authorize({
-    operation: Operation.CREATE_TOKENS,
+    operation: AclOperation.CREATE_TOKENS,
     resourceType: ResourceType.USER,
     resourceName: owner,
   });

@@ -2,7 +2,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Steps } from "../../base/steps.ts";
-import { Operation, ResourceType } from "../../protocol/acl-vocabulary.ts";
+import { AclOperation, ResourceType } from "../../protocol/acl-vocabulary.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { AuthorizedAction } from "../acls/authorizer.ts";
 import type { DelegationTokenState, MetadataView } from "../model/metadata-view.ts";
@@ -62,12 +62,12 @@ export function mayDescribeToken(
   if (isOwnerOrRenewer(token, principal)) return true;
   return (
     authorize({
-      operation: Operation.DESCRIBE,
+      operation: AclOperation.DESCRIBE,
       resourceType: ResourceType.DELEGATION_TOKEN,
       resourceName: token.tokenId,
     }) ||
     authorize({
-      operation: Operation.DESCRIBE_TOKENS,
+      operation: AclOperation.DESCRIBE_TOKENS,
       resourceType: ResourceType.USER,
       resourceName: token.owner,
     })

@@ -5,8 +5,7 @@
 
 import { present } from "../../base/assert.ts";
 import { DamageError } from "../../base/damage-error.ts";
-import type { Sql } from "../../base/sql.ts";
-import { BulkInsert } from "./bulk-insert.ts";
+import type { Sql, SqlValue } from "../../base/sql.ts";
 import {
   comparePositions,
   covers,
@@ -18,6 +17,48 @@ import {
 import type { RowVersion } from "./row-buffer.ts";
 import { versionsAt, WITHOUT_VALUES } from "./sql-chain-reader.ts";
 import { IN_ROW_BYTES, stateOverflow } from "./sql-state-end.ts";
+
+interface BulkInsertOptions<T> {
+  /** The statement without VALUES, such as `INSERT INTO log (offset, bytes)`. */
+  readonly into: string;
+  /** The text after the rows. With it, they can be a subquery of an UPDATE or a DELETE. */
+  readonly suffix?: string;
+  /** One row of the statement, such as `(?, ?, 0)`. A constant is cheaper than a parameter. */
+  readonly row: string;
+  /**
+   * The numbers of rows per statement, descending to 1. Use few sizes, so that few statements are prepared, and at most 100
+   * parameters per statement.
+   */
+  readonly sizes: readonly number[];
+  /** The parameters of one row. */
+  valuesOf(row: T): readonly SqlValue[];
+}
+
+export class BulkInsert<T> {
+  readonly #statements: readonly { readonly size: number; readonly text: string }[];
+  readonly #valuesOf: (row: T) => readonly SqlValue[];
+
+  constructor({ into, suffix = "", row, sizes, valuesOf }: BulkInsertOptions<T>) {
+    this.#statements = sizes.map((size) => ({
+      size,
+      text: `${into} VALUES ${Array(size).fill(row).join(", ")} ${suffix}`.trimEnd(),
+    }));
+    this.#valuesOf = valuesOf;
+  }
+
+  run(sql: Sql, rows: readonly T[]): void {
+    let written = 0;
+    for (const { size, text } of this.#statements) {
+      for (; rows.length - written >= size; written += size) {
+        const params: SqlValue[] = [];
+        for (let i = written; i < written + size; i++) {
+          params.push(...this.#valuesOf(present(rows[i], "rows are counted before")));
+        }
+        sql.exec(text, ...params);
+      }
+    }
+  }
+}
 
 /** A version, and the position to which it has to link. */
 interface Linking<T> {

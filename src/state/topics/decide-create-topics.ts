@@ -1,12 +1,11 @@
 /** CreateTopics (KIP-4): validates the topics of a request, places their replicas and returns their configs. */
 
 import { ErrorCode } from "../../base/error-code.ts";
-import { METADATA_TOPIC } from "../../base/metadata-topic.ts";
 import type { Prng } from "../../base/prng.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { SeededMap, SeededSet } from "../../base/seeded-keys.ts";
 import type { Steps } from "../../base/steps.ts";
-import { orderedUuid, type Uuid } from "../../base/uuid.ts";
+import { METADATA_TOPIC, orderedUuid, type Uuid } from "../../base/uuid.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { clearElrRecords, configRecord } from "../configs/config-records.ts";

@@ -3,9 +3,9 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, test, vi } from "vitest";
-import { prepareApacheTests } from "../../../harness/kafka/apache-tests/prepare.ts";
-import { ApacheTestRunner } from "../../../harness/kafka/apache-tests/test-runner.ts";
-import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
+import { prepareApacheTests } from "../../harness/kafka/apache-tests/prepare.ts";
+import { ApacheTestRunner } from "../../harness/kafka/apache-tests/test-runner.ts";
+import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import { packagedCommand } from "../../support/tarball.ts";
 import { CLASSES, methodsOf } from "./classes.ts";
 import { KNOWN_FAILURES } from "./known-failures.ts";

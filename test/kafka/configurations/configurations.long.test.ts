@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { SessionProcess } from "../../../harness/kafka/session-process.ts";
+import { SessionProcess } from "../../harness/kafka/session-process.ts";
 import { ROOT } from "../../support/command.ts";
 import { LISTENER_ROWS } from "./listener-rows.ts";
 import { OPTION_ROWS } from "./option-rows.ts";

@@ -1,6 +1,6 @@
 /** Config providers, files that brokers share, the authorizer, and extreme values. */
 
-import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
 import type { Properties, Row } from "./row.ts";
 
 const PACKAGE = "org.apache.kafka.common.config.provider";

@@ -3,11 +3,11 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { vi } from "vitest";
-import { HostedController } from "../../../harness/controllers.ts";
-import type { SessionProcess } from "../../../harness/kafka/session-process.ts";
-import { freePorts } from "../../../host/network/ports.ts";
+import { freePorts } from "../../../host/ports.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { propertiesText } from "../../../src/state/java/java-properties.ts";
+import { HostedController } from "../../harness/controllers.ts";
+import type { SessionProcess } from "../../harness/kafka/session-process.ts";
 import { quorate, testFolder } from "../../support/command.ts";
 import {
   type Access,

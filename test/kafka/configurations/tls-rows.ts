@@ -1,7 +1,7 @@
 /** The properties `ssl.*`, and the content of the stores. */
 
 import { readFileSync } from "node:fs";
-import { Authority, openssl, pkcs12Store } from "../../../harness/certificates.ts";
+import { Authority, openssl, pkcs12Store } from "../../harness/certificates.ts";
 import { javaOnlyChains } from "../../support/java-only-chains.ts";
 import type { Client, Configuration, Place, Row } from "./row.ts";
 

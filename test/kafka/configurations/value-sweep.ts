@@ -3,11 +3,11 @@
 import { readFileSync } from "node:fs";
 import { devNull } from "node:os";
 import { join } from "node:path";
-import type { SessionProcess } from "../../../harness/kafka/session-process.ts";
 import { readControllerFile } from "../../../host/controller/controller-file.ts";
 import { hasEffect } from "../../../src/controller/properties/ignored-properties.ts";
 import { nodeConfig } from "../../../src/controller/properties/node-config.ts";
 import { parseProperties } from "../../../src/state/java/java-properties.ts";
+import type { SessionProcess } from "../../harness/kafka/session-process.ts";
 import { ROOT } from "../../support/command.ts";
 import { defaultProperties } from "./row.ts";
 

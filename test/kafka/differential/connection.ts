@@ -6,7 +6,7 @@
 import { ConnectionLost, KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { APIS, type ApiName } from "../../../src/protocol/apis.ts";
 import { encode } from "../../../src/protocol/codec.ts";
-import { defaultPrincipalData } from "../../../src/protocol/messages/connection/default-principal-data.ts";
+import { defaultPrincipalData } from "../../../src/protocol/messages/connection.ts";
 import { decodeResponse, encodeRequest } from "../../../src/protocol/request-frame.ts";
 import { fitToVersion } from "./fit-to-version.ts";
 import type { Principal } from "./step.ts";

@@ -1,8 +1,7 @@
 /** Reads the metadata log of a side as an observer, from the end of the last read up to the high watermark. */
 
 import { ErrorCode } from "../../../src/base/error-code.ts";
-import { METADATA_TOPIC } from "../../../src/base/metadata-topic.ts";
-import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
+import { METADATA_TOPIC, METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
 import type { ResponseOf } from "../../../src/protocol/apis.ts";
 import { decodeRecord, type MetadataRecord } from "../../../src/protocol/metadata-record.ts";
 import { readBatches, readRecords } from "../../../src/protocol/record-batch.ts";

@@ -1,6 +1,6 @@
 /** The controller properties of both sides. */
 
-import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
 
 export const TOKEN_SECRET = "differential-secret";
 

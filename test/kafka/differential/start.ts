@@ -1,8 +1,8 @@
 /** Starts the two clusters of a comparison, with the same metadata.version and properties. */
 
-import { createApacheQuorum } from "../../../harness/kafka/apache-quorum.ts";
-import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
-import { Quorate } from "../../../harness/quorate.ts";
+import { createApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
+import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
+import { Quorate } from "../../harness/quorate.ts";
 import { APACHE_PROPERTIES, COMMON_PROPERTIES } from "./properties.ts";
 import { Side } from "./side.ts";
 

@@ -1,7 +1,7 @@
 /** `kill -9` of stock brokers with default properties and 300 partitions, on machines with TLS and behind bridges. */
 
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { type StockBroker, StockCluster } from "../../../harness/stock/stock-cluster.ts";
+import { type StockBroker, StockCluster } from "../../harness/stock/stock-cluster.ts";
 
 const BROKERS = [
   { nodeId: 11, version: "3.9.2" },

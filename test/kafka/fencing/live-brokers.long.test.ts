@@ -4,8 +4,8 @@ import { once } from "node:events";
 import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
 import { expect, onTestFinished, test } from "vitest";
-import { type StockBroker, StockCluster } from "../../../harness/stock/stock-cluster.ts";
-import { waitMs } from "../../../harness/wait.ts";
+import { type StockBroker, StockCluster } from "../../harness/stock/stock-cluster.ts";
+import { waitMs } from "../../harness/wait.ts";
 
 const ROUNDS = Number(process.env.QUORATE_ROUNDS ?? 2);
 const BROKERS = ["3.9.2", "4.4.0", "4.4.0"].map((version) => ({ version }));

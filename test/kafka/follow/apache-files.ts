@@ -3,13 +3,11 @@
 import { appendFileSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { saveBackup } from "../../../cli/transfer/backup.ts";
-import { waitUntil } from "../../../harness/kafka/deadline.ts";
-import type { KafkaNode } from "../../../harness/kafka/kafka-node.ts";
+import { saveBackup } from "../../../cli/restore/backup.ts";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
-import { readBackupFile } from "../../../host/transfer/sources/backup-file.ts";
-import { readKafkaDirectory } from "../../../host/transfer/sources/kafka-directory.ts";
-import type { MetadataCopy } from "../../../host/transfer/sources/metadata-copy.ts";
+import { readBackupFile } from "../../../host/restore/sources/backup-file.ts";
+import { readKafkaDirectory } from "../../../host/restore/sources/kafka-directory.ts";
+import type { MetadataCopy } from "../../../host/restore/sources/metadata-copy.ts";
 import { decodeControlRecord } from "../../../src/protocol/control-record.ts";
 import {
   decodeRecord,
@@ -17,6 +15,8 @@ import {
   type NewRecord,
 } from "../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readRecords } from "../../../src/protocol/record-batch.ts";
+import { waitUntil } from "../../harness/kafka/deadline.ts";
+import type { KafkaNode } from "../../harness/kafka/kafka-node.ts";
 import type { Follower } from "../../support/follower.ts";
 
 const FOLDER = "__cluster_metadata-0";

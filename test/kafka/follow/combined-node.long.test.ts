@@ -3,16 +3,16 @@
 import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { HostedController } from "../../../harness/controllers.ts";
-import { waitUntil } from "../../../harness/kafka/deadline.ts";
-import { KafkaNode } from "../../../harness/kafka/kafka-node.ts";
-import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
-import { freePorts } from "../../../host/network/ports.ts";
+import { freePorts } from "../../../host/ports.ts";
 import { readOnlyMessage } from "../../../src/controller/api/follower.ts";
 import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { propertiesText } from "../../../src/state/java/java-properties.ts";
 import { ROUTES } from "../../../workers/gateway/route-table.ts";
+import { HostedController } from "../../harness/controllers.ts";
+import { waitUntil } from "../../harness/kafka/deadline.ts";
+import { KafkaNode } from "../../harness/kafka/kafka-node.ts";
+import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import { quorate } from "../../support/command.ts";
 import { Follower } from "../../support/follower.ts";
 import {

@@ -5,10 +5,10 @@
 
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { ApacheQuorum } from "../../../harness/kafka/apache-quorum.ts";
-import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
-import { ToolSession } from "../../../harness/kafka/tool-session.ts";
-import { freePorts } from "../../../host/network/ports.ts";
+import { freePorts } from "../../../host/ports.ts";
+import { ApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
+import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
+import { ToolSession } from "../../harness/kafka/tool-session.ts";
 import { Follower } from "../../support/follower.ts";
 import { CONTROLLER_PROPERTIES, startApacheControllers } from "../scenario/controllers.ts";
 import { play } from "../scenario/play.ts";

@@ -3,16 +3,16 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { Authority, keytool, pkcs12Store } from "../../../harness/certificates.ts";
-import { randomKafkaId } from "../../../harness/kafka/kafka-id.ts";
-import { KafkaNode } from "../../../harness/kafka/kafka-node.ts";
-import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
-import { runToolOk } from "../../../harness/kafka/tools.ts";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
-import { freePorts } from "../../../host/network/ports.ts";
-import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
-import { Operation, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
+import { freePorts } from "../../../host/ports.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
+import { AclOperation, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import { propertiesText } from "../../../src/state/java/java-properties.ts";
+import { Authority, keytool, pkcs12Store } from "../../harness/certificates.ts";
+import { randomKafkaId } from "../../harness/kafka/kafka-id.ts";
+import { KafkaNode } from "../../harness/kafka/kafka-node.ts";
+import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
+import { runToolOk } from "../../harness/kafka/tools.ts";
 import { quorate, testFolder } from "../../support/command.ts";
 import { Follower } from "../../support/follower.ts";
 import { expectSameSnapshot, QUIET } from "./apache-files.ts";
@@ -71,7 +71,7 @@ beforeAll(async () => {
     resourceName: "kafka-cluster",
     resourcePatternType: 3,
   };
-  const creations = [Operation.CLUSTER_ACTION, Operation.DESCRIBE].map((operation) => ({
+  const creations = [AclOperation.CLUSTER_ACTION, AclOperation.DESCRIBE].map((operation) => ({
     ...resource,
     principal: "User:reader",
     host: "*",

@@ -2,10 +2,10 @@
 
 import { readdirSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
-import { type HostedController, startControllers } from "../../../harness/controllers.ts";
-import { createBroker } from "../../../harness/kafka/broker.ts";
-import { ClientSession } from "../../../harness/kafka/client-session.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
+import { type HostedController, startControllers } from "../../harness/controllers.ts";
+import { createBroker } from "../../harness/kafka/broker.ts";
+import { ClientSession } from "../../harness/kafka/client-session.ts";
 import { testFolder } from "../../support/command.ts";
 import { loseDisks, rejoin, returnWithLostDisk, runQuorate } from "../../support/recovery.ts";
 

@@ -3,10 +3,10 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { expect } from "vitest";
-import type { ClientSession } from "../../../harness/kafka/client-session.ts";
-import { countOf, missingFrom } from "../../../harness/kafka/ranges.ts";
-import type { ToolSession } from "../../../harness/kafka/tool-session.ts";
-import type { ToolName } from "../../../harness/kafka/tools.ts";
+import type { ClientSession } from "../../harness/kafka/client-session.ts";
+import { countOf, missingFrom } from "../../harness/kafka/ranges.ts";
+import type { ToolSession } from "../../harness/kafka/tool-session.ts";
+import type { ToolName } from "../../harness/kafka/tools.ts";
 import { MAIN } from "../../support/command.ts";
 
 export interface PrintedStep {

@@ -2,7 +2,7 @@
 
 import { readdirSync, rmSync } from "node:fs";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import type { ClientSession } from "../../../harness/kafka/client-session.ts";
+import type { ClientSession } from "../../harness/kafka/client-session.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 import { MovingCluster, runQuorate, SOON } from "./moving-cluster.ts";
 

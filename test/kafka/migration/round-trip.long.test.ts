@@ -1,11 +1,11 @@
 /** A running Apache Kafka cluster moves to Quorate and back, while a producer and a consumer work. */
 
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { ApacheQuorum } from "../../../harness/kafka/apache-quorum.ts";
-import type { ClientSession } from "../../../harness/kafka/client-session.ts";
-import { countOf, missingFrom } from "../../../harness/kafka/ranges.ts";
-import { ToolSession } from "../../../harness/kafka/tool-session.ts";
-import type { ToolName } from "../../../harness/kafka/tools.ts";
+import type { ApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
+import type { ClientSession } from "../../harness/kafka/client-session.ts";
+import { countOf, missingFrom } from "../../harness/kafka/ranges.ts";
+import { ToolSession } from "../../harness/kafka/tool-session.ts";
+import type { ToolName } from "../../harness/kafka/tools.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 import { MovingCluster, runQuorate, SOON } from "./moving-cluster.ts";
 

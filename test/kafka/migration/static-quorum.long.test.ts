@@ -1,8 +1,8 @@
 /** An import from a static quorum (kraft.version 0), whose voter has another id than the new ones. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { randomKafkaId } from "../../../harness/kafka/kafka-id.ts";
-import { KafkaNode } from "../../../harness/kafka/kafka-node.ts";
+import { randomKafkaId } from "../../harness/kafka/kafka-id.ts";
+import { KafkaNode } from "../../harness/kafka/kafka-node.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 import { MovingCluster, runQuorate, SOON } from "./moving-cluster.ts";
 

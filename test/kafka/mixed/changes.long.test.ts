@@ -1,10 +1,10 @@
 /** Changes of the metadata and of the voters that the other kind of controller has to replay. */
 
 import { expect, test } from "vitest";
-import { freePorts } from "../../../host/network/ports.ts";
+import { freePorts } from "../../../host/ports.ts";
 import { MAX_ROW_BYTES } from "../../../src/base/row-overflow.ts";
-import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
-import { Operation } from "../../../src/protocol/acl-vocabulary.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
+import { AclOperation } from "../../../src/protocol/acl-vocabulary.ts";
 import { MixedCluster, PATIENTLY, TIMEOUT_MS } from "./mixed-cluster.ts";
 
 const AUTHORIZER = {
@@ -24,7 +24,7 @@ function acls(count: number, nameLength: number) {
     resourcePatternType: 3,
     principal: "User:alice",
     host: "*",
-    operation: Operation.READ,
+    operation: AclOperation.READ,
     permissionType: 3,
   }));
 }

@@ -1,7 +1,7 @@
 /** Apache and Quorate controllers are voters of one quorum, and each kind leads the other. */
 
 import { expect, test } from "vitest";
-import { readStatus } from "../../../cli/command/status.ts";
+import { readStatus } from "../../../cli/inspection/status.ts";
 import { MixedCluster, PATIENTLY, TIMEOUT_MS } from "./mixed-cluster.ts";
 
 const QUORUMS = [

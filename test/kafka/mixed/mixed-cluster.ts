@@ -3,17 +3,17 @@
 import { globSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFailed, onTestFinished } from "vitest";
-import { faultsIn, logDifferences } from "../../../harness/kafka/mixed-logs.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
+import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
+import type { ApiName, RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
+import { faultsIn, logDifferences } from "../../harness/kafka/mixed-logs.ts";
 import {
   createMixedQuorum,
   type MixedQuorum,
   type MixedQuorumOptions,
-} from "../../../harness/kafka/mixed-quorum.ts";
-import { describeQuorum } from "../../../harness/side/kafka-side.ts";
-import { SimulatedBroker } from "../../../harness/simulated-broker.ts";
-import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
-import type { ApiName, RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
+} from "../../harness/kafka/mixed-quorum.ts";
+import { describeQuorum } from "../../harness/side/kafka-side.ts";
+import { SimulatedBroker } from "../../harness/simulated-broker.ts";
 import { testFolder } from "../../support/command.ts";
 
 export const TIMEOUT_MS = 1_200_000;

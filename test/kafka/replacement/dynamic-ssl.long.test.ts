@@ -2,8 +2,8 @@
 
 import { join } from "node:path";
 import { test } from "vitest";
-import { Authority } from "../../../harness/certificates.ts";
-import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
+import { Authority } from "../../harness/certificates.ts";
 import { testFolder } from "../../support/command.ts";
 import { replaceAndRevert, SCENARIO_TIMEOUT_MS } from "./scenario.ts";
 

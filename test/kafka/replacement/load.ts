@@ -1,9 +1,9 @@
 /** Clients that work throughout a replacement: a producer with acks=all, a consumer group, and the creation of topics. */
 
 import { expect } from "vitest";
-import type { ClientSession } from "../../../harness/kafka/client-session.ts";
-import { waitUntil } from "../../../harness/kafka/deadline.ts";
-import { countOf, missingFrom } from "../../../harness/kafka/ranges.ts";
+import type { ClientSession } from "../../harness/kafka/client-session.ts";
+import { waitUntil } from "../../harness/kafka/deadline.ts";
+import { countOf, missingFrom } from "../../harness/kafka/ranges.ts";
 
 export const TOPIC = "orders";
 const PREFIX = "load";

@@ -3,19 +3,19 @@
 import { readdirSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { QuorateClient } from "../../../client/quorate-client.ts";
+import { readControllerFile } from "../../../host/controller/controller-file.ts";
+import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
+import { adoptDirectory } from "../../../host/restore/adopt/adopt.ts";
+import { isLocked } from "../../../host/storage/data/kernel-lock.ts";
+import { setFenced } from "../../../host/storage/data/meta-properties.ts";
+import { METADATA_FOLDER } from "../../../host/storage/data/metadata-directory.ts";
+import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
 import {
   createMixedQuorum,
   type MixedQuorumOptions,
   type MixedVoter,
-} from "../../../harness/kafka/mixed-quorum.ts";
-import { readControllerFile } from "../../../host/controller/controller-file.ts";
-import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
-import { isLocked } from "../../../host/storage/data/kernel-lock.ts";
-import { setFenced } from "../../../host/storage/data/meta-properties.ts";
-import { METADATA_FOLDER } from "../../../host/storage/data/metadata-directory.ts";
-import { adoptDirectory } from "../../../host/transfer/adopt/adopt.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
-import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
+} from "../../harness/kafka/mixed-quorum.ts";
 import { testFolder } from "../../support/command.ts";
 import { appendBatches, copyOf } from "../follow/apache-files.ts";
 import {

@@ -4,18 +4,18 @@ import { writeFileSync } from "node:fs";
 import { loadavg } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
-import { createBroker, internalTopics } from "../../../harness/kafka/broker.ts";
-import { ClientSession } from "../../../harness/kafka/client-session.ts";
+import { FAULT_TEXTS } from "../../../client/sentences/faults.ts";
+import { parseEvent } from "../../../host/output/log-event.ts";
+import { propertiesText } from "../../../src/state/java/java-properties.ts";
+import { createBroker, internalTopics } from "../../harness/kafka/broker.ts";
+import { ClientSession } from "../../harness/kafka/client-session.ts";
 import {
   createMixedQuorum,
   type MixedQuorum,
   type MixedVoter,
-} from "../../../harness/kafka/mixed-quorum.ts";
-import { ToolSession } from "../../../harness/kafka/tool-session.ts";
-import type { ToolName } from "../../../harness/kafka/tools.ts";
-import { parseEvent } from "../../../host/output/log-event.ts";
-import { FAULT_TEXTS } from "../../../src/client/sentences/faults.ts";
-import { propertiesText } from "../../../src/state/java/java-properties.ts";
+} from "../../harness/kafka/mixed-quorum.ts";
+import { ToolSession } from "../../harness/kafka/tool-session.ts";
+import type { ToolName } from "../../harness/kafka/tools.ts";
 import { Load, TOPIC } from "./load.ts";
 import { expectEqualLogs, failOver, replace, untilCaughtUp } from "./rolling-quorum.ts";
 

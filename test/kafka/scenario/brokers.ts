@@ -1,6 +1,6 @@
 /** The brokers of a scenario: 11 of release 4.0.2, 12 of 4.3.1, 13 of 4.4.0, each with a plain and a SASL listener. */
 
-import { type Broker, createBroker, internalTopics } from "../../../harness/kafka/broker.ts";
+import { type Broker, createBroker, internalTopics } from "../../harness/kafka/broker.ts";
 import { CONTROLLER_PROPERTIES } from "./controllers.ts";
 
 export const BROKER_IDS = [11, 12, 13] as const;

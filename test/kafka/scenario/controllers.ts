@@ -2,9 +2,9 @@
 
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
-import { createApacheQuorum } from "../../../harness/kafka/apache-quorum.ts";
-import { Quorate } from "../../../harness/quorate.ts";
-import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
+import { createApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
+import { Quorate } from "../../harness/quorate.ts";
 import type { LogBytesFrom, LoggedRecord } from "./metadata-log.ts";
 
 /** The operations that a scenario needs; the controllers have the ids 1 to 3. */

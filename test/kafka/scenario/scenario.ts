@@ -5,11 +5,11 @@
 
 import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { waitUntil } from "../../../harness/kafka/deadline.ts";
-import { parseQuorumReplication, parseQuorumStatus } from "../../../harness/kafka/tool-output.ts";
-import type { ToolSession } from "../../../harness/kafka/tool-session.ts";
-import type { ToolName } from "../../../harness/kafka/tools.ts";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
+import { waitUntil } from "../../harness/kafka/deadline.ts";
+import { parseQuorumReplication, parseQuorumStatus } from "../../harness/kafka/tool-output.ts";
+import type { ToolSession } from "../../harness/kafka/tool-session.ts";
+import type { ToolName } from "../../harness/kafka/tools.ts";
 import {
   BROKER_IDS,
   type BrokerId,

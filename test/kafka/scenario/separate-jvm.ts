@@ -1,7 +1,7 @@
 /** Proves that a tool has the same output and exit code in the shared JVM as in its own. */
 
-import type { ToolSession } from "../../../harness/kafka/tool-session.ts";
-import { runTool } from "../../../harness/kafka/tools.ts";
+import type { ToolSession } from "../../harness/kafka/tool-session.ts";
+import { runTool } from "../../harness/kafka/tools.ts";
 import { doorName, type Scenario, TOOLS, type ToolTarget } from "./scenario.ts";
 import { Symbols } from "./symbols.ts";
 import { textLines } from "./text-form.ts";

@@ -3,14 +3,14 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Authority, pkcs12Store } from "../../../harness/certificates.ts";
-import { type Controllers, startControllers } from "../../../harness/controllers.ts";
-import { type Broker, createBroker } from "../../../harness/kafka/broker.ts";
-import { ClientSession } from "../../../harness/kafka/client-session.ts";
-import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
-import { runTool } from "../../../harness/kafka/tools.ts";
-import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
 import { propertiesText } from "../../../src/state/java/java-properties.ts";
+import { Authority, pkcs12Store } from "../../harness/certificates.ts";
+import { type Controllers, startControllers } from "../../harness/controllers.ts";
+import { type Broker, createBroker } from "../../harness/kafka/broker.ts";
+import { ClientSession } from "../../harness/kafka/client-session.ts";
+import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
+import { runTool } from "../../harness/kafka/tools.ts";
 
 const TOPIC = { partitions: 1, replicationFactor: 1 };
 const folder = makeTestFolder("client-certificates");

@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { Authority, keytool, pkcs12Store } from "../../../harness/certificates.ts";
+import { Authority, keytool, pkcs12Store } from "../../harness/certificates.ts";
 import { SUBJECTS } from "../../support/certificate-subjects.ts";
 import { testFolder } from "../../support/command.ts";
 import { exchange, openTls, startedFront, tlsClient } from "../../support/started-front.ts";

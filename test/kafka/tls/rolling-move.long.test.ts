@@ -3,13 +3,13 @@
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { Authority } from "../../../harness/certificates.ts";
-import { type HostedController, startControllers } from "../../../harness/controllers.ts";
-import { type Broker, createBroker, internalTopics } from "../../../harness/kafka/broker.ts";
-import { ClientSession } from "../../../harness/kafka/client-session.ts";
-import { freePorts } from "../../../host/network/ports.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
+import { freePorts } from "../../../host/ports.ts";
 import { propertiesText } from "../../../src/state/java/java-properties.ts";
+import { Authority } from "../../harness/certificates.ts";
+import { type HostedController, startControllers } from "../../harness/controllers.ts";
+import { type Broker, createBroker, internalTopics } from "../../harness/kafka/broker.ts";
+import { ClientSession } from "../../harness/kafka/client-session.ts";
 import { testFolder } from "../../support/command.ts";
 import { Load, TOPIC } from "../replacement/load.ts";
 

@@ -7,11 +7,11 @@ import {
   type ControllerFile,
   readControllerFile,
 } from "../../../host/controller/controller-file.ts";
+import { type RevertOptions, revertDirectory } from "../../../host/restore/adopt/revert.ts";
+import { readCopies } from "../../../host/restore/source.ts";
+import { Workspace } from "../../../host/restore/sources/workspace.ts";
+import { databaseOf, processFolder } from "../../../host/storage/databases/controller-databases.ts";
 import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
-import { type RevertOptions, revertDirectory } from "../../../host/transfer/adopt/revert.ts";
-import { readCopies } from "../../../host/transfer/source.ts";
-import { Workspace } from "../../../host/transfer/sources/workspace.ts";
-import { databaseOf, processFolder } from "../../../host/workerd/controller-databases.ts";
 import { type NodeStores, sqlStores } from "../../../src/controller/node-stores.ts";
 import { testFolder } from "../../support/command.ts";
 import { CLUSTER_ID, kafkaDirectory, VOTERS } from "../transfer/kafka-files.ts";

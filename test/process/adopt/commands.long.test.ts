@@ -3,9 +3,9 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { startControllers } from "../../../harness/controllers.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import { hasApacheLog } from "../../../host/storage/data/metadata-directory.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { startControllers } from "../../harness/controllers.ts";
 import { quorate, testFolder } from "../../support/command.ts";
 
 test("an adopted controller warns about its open HTTP API, and refuses all clients if it requires tokens", async () => {

@@ -5,13 +5,13 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readDocument } from "../../../host/controller/controller-file.ts";
 import { completeWhileStopped } from "../../../host/controller/recovered-directory.ts";
+import { adoptDirectory } from "../../../host/restore/adopt/adopt.ts";
 import { isFenced } from "../../../host/storage/data/meta-properties.ts";
 import {
   hasApacheLog,
   isMetadataDirectory,
 } from "../../../host/storage/data/metadata-directory.ts";
 import { hasReplacement } from "../../../host/storage/data/replacement.ts";
-import { adoptDirectory } from "../../../host/transfer/adopt/adopt.ts";
 import { crashAt } from "../../support/crash.ts";
 import { apacheController, type Controller, replicaIn, revert } from "./apache-controller.ts";
 

@@ -2,7 +2,7 @@
 
 import { execFile } from "node:child_process";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Quorate } from "../../../harness/quorate.ts";
+import { Quorate } from "../../harness/quorate.ts";
 import { MAIN } from "../../support/command.ts";
 
 let quorate: Quorate;

@@ -3,10 +3,10 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { HostedController } from "../../../harness/controllers.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import { containerHealth } from "../../../host/controller/container/health.ts";
-import { freePorts } from "../../../host/network/ports.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { freePorts } from "../../../host/ports.ts";
+import { HostedController } from "../../harness/controllers.ts";
 import { testFolder } from "../../support/command.ts";
 
 const PATIENT = { timeout: 180_000, interval: 250 };

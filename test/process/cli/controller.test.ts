@@ -4,10 +4,10 @@ import { rmSync } from "node:fs";
 import { getPriority } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { startControllers } from "../../../harness/controllers.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { identityOf, runningProcesses } from "../../../host/storage/data/running-processes.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { startControllers } from "../../harness/controllers.ts";
 import { testFolder } from "../../support/command.ts";
 
 function workerdOf(directory: string, config: "workerd" | "gateway"): number {

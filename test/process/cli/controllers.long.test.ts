@@ -3,11 +3,11 @@
 import { closeSync, openSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { type HostedController, startControllers } from "../../../harness/controllers.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
+import { databaseOf } from "../../../host/storage/databases/controller-databases.ts";
 import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
-import { databaseOf } from "../../../host/workerd/controller-databases.ts";
 import { present } from "../../../src/base/assert.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { type HostedController, startControllers } from "../../harness/controllers.ts";
 import { quorate, testFolder } from "../../support/command.ts";
 
 const SOON = { interval: 500 };

@@ -3,9 +3,9 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { HostedController, startControllers } from "../../../harness/controllers.ts";
-import { freePorts } from "../../../host/network/ports.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
+import { freePorts } from "../../../host/ports.ts";
+import { HostedController, startControllers } from "../../harness/controllers.ts";
 import { testFolder } from "../../support/command.ts";
 
 /** A quorum of three, and a copy of the folder of its last controller from before the last changes. */

@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { signalAll, workerdProcessesIn } from "../../../harness/controller-process.ts";
-import { formatControllers, startControllers } from "../../../harness/controllers.ts";
-import { findDatabase } from "../../../host/workerd/controller-databases.ts";
+import { findDatabase } from "../../../host/storage/databases/controller-databases.ts";
+import { signalAll, workerdProcessesIn } from "../../harness/controller-process.ts";
+import { formatControllers, startControllers } from "../../harness/controllers.ts";
 import { MAIN, runUntil, testFolder } from "../../support/command.ts";
 import { setQuotaAt } from "../../support/set-quota.ts";
 

@@ -3,17 +3,17 @@
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { QuorateClient } from "../../../client/quorate-client.ts";
+import { freePorts } from "../../../host/ports.ts";
+import { databaseOf, processFolder } from "../../../host/storage/databases/controller-databases.ts";
+import { FOLLOWER_ID } from "../../../src/controller/api/follower.ts";
 import {
   type Controllers,
   type ControllersOptions,
   type HostedController,
   startControllers,
-} from "../../../harness/controllers.ts";
-import { waitUntil } from "../../../harness/kafka/deadline.ts";
-import { freePorts } from "../../../host/network/ports.ts";
-import { databaseOf, processFolder } from "../../../host/workerd/controller-databases.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
-import { FOLLOWER_ID } from "../../../src/controller/api/follower.ts";
+} from "../../harness/controllers.ts";
+import { waitUntil } from "../../harness/kafka/deadline.ts";
 import { quorate, testFolder } from "../../support/command.ts";
 import { Follower } from "../../support/follower.ts";
 

@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { expect, onTestFinished, test } from "vitest";
-import { MAIN } from "../../../harness/command.ts";
 import { runningProcesses } from "../../../host/storage/data/running-processes.ts";
+import { MAIN } from "../../harness/command.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 
 test("quorate start ends when the shell of its npm script has ended", async () => {

@@ -7,11 +7,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { expect, onTestFinished, test } from "vitest";
-import { MAIN } from "../../../harness/command.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { runningProcesses } from "../../../host/storage/data/running-processes.ts";
 import { present } from "../../../src/base/assert.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { MAIN } from "../../harness/command.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 
 interface LogLine {

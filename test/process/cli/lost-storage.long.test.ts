@@ -3,10 +3,10 @@
 import { globSync, renameSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { readStatus } from "../../../cli/command/status.ts";
+import { readStatus } from "../../../cli/inspection/status.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import { start } from "../../../host/local/start.ts";
-import { databaseOf, singleFolder } from "../../../host/workerd/controller-databases.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { databaseOf, singleFolder } from "../../../host/storage/databases/controller-databases.ts";
 import { startArguments, testFolder } from "../../support/command.ts";
 import { liveClient } from "../../unit/client/live-client.ts";
 import { LiveGateway } from "../../unit/gateway/live-gateway.ts";

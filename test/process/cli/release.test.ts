@@ -4,8 +4,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import { start } from "../../../host/local/start.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 
 const data = mkdtempSync(join(tmpdir(), "quorate-release-"));

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { type RunningQuorum, type StartOptions, start } from "../../../host/local/start.ts";
 import { lockDataFolder } from "../../../host/storage/data/data-lock.ts";
 import { identityOf } from "../../../host/storage/data/running-processes.ts";
-import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
 import { testFolder } from "../../support/command.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 import { EchoClient, frameOf } from "../hosts/echo-client.ts";

@@ -2,8 +2,8 @@
 
 import { execFile } from "node:child_process";
 import { expect, onTestFinished, test } from "vitest";
-import { MAIN } from "../../../harness/command.ts";
-import { Quorate } from "../../../harness/quorate.ts";
+import { MAIN } from "../../harness/command.ts";
+import { Quorate } from "../../harness/quorate.ts";
 
 test("quorate status exits with 0, 2, 3 and 69 as one controller after another is killed", async () => {
   const quorate = await Quorate.start();

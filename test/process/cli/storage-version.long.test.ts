@@ -2,11 +2,11 @@
 
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { startControllers } from "../../../harness/controllers.ts";
-import { freePorts } from "../../../host/network/ports.ts";
+import { freePorts } from "../../../host/ports.ts";
+import { findDatabase } from "../../../host/storage/databases/controller-databases.ts";
 import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
-import { findDatabase } from "../../../host/workerd/controller-databases.ts";
 import { checksumOf } from "../../../src/base/verified-table.ts";
+import { startControllers } from "../../harness/controllers.ts";
 import { quorate, testFolder } from "../../support/command.ts";
 import { execute, kafkaDirectory } from "../transfer/kafka-files.ts";
 

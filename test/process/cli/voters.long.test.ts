@@ -3,12 +3,12 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import {
   formatControllers,
   type HostedController,
   startControllers,
-} from "../../../harness/controllers.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+} from "../../harness/controllers.ts";
 import { MAIN, testFolder } from "../../support/command.ts";
 
 const WRITE_INTERVAL_MS = 50;

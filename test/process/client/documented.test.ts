@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Quorate } from "../../../harness/quorate.ts";
+import { Quorate } from "../../harness/quorate.ts";
 
 const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const PAGE = readFileSync(join(ROOT, "docs/reference/client.md"), "utf8");
@@ -31,7 +31,7 @@ beforeAll(async () => {
   const code = EXAMPLES.map((one) => one.replaceAll(/^import .*\n/gm, "")).join("\n");
   const text = `${imports.join("\n")}\n${code}`.replaceAll(
     '"quorate/client"',
-    `"${join(ROOT, "src/client/quorate-client.ts")}"`,
+    `"${join(ROOT, "client/quorate-client.ts")}"`,
   );
   writeFileSync(file, withAddresses(text));
   const registration = {

@@ -2,7 +2,7 @@
 
 import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
-import { Quorate } from "../../../harness/quorate.ts";
+import { Quorate } from "../../harness/quorate.ts";
 import { ROOT, runUntil } from "../../support/command.ts";
 
 test("the example registers a broker, prints the records of a new topic, and unregisters at Ctrl-C", async () => {

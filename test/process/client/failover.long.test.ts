@@ -3,10 +3,10 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { MAIN } from "../../../harness/command.ts";
-import { Quorate } from "../../../harness/quorate.ts";
-import type { LogRecord } from "../../../src/client/generated/types.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import type { LogRecord } from "../../../client/generated/types.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
+import { MAIN } from "../../harness/command.ts";
+import { Quorate } from "../../harness/quorate.ts";
 
 let quorate: Quorate;
 

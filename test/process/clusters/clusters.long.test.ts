@@ -3,8 +3,8 @@
 import { once } from "node:events";
 import { expect, test } from "vitest";
 import { WebSocket } from "ws";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
-import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
 import { DEPLOYMENT_ROUTES } from "../../../workers/registry/deployment-routes.ts";
 import { deploy } from "../../support/registry-deployment.ts";
 import { voterCommands } from "../../support/voter-changes.ts";

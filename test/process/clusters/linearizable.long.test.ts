@@ -1,9 +1,9 @@
 /** Twenty clusters under load in one isolate under Miniflare, while their leaders change and their controllers restart. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { type Deployment, deploy } from "../../../harness/deployment/deployment.ts";
-import { waitMs } from "../../../harness/wait.ts";
 import { Prng } from "../../../src/base/prng.ts";
+import { type Deployment, deploy } from "../../harness/deployment/deployment.ts";
+import { waitMs } from "../../harness/wait.ts";
 import type { LogRecord } from "../faults/checks/log-record.ts";
 import { retry } from "../faults/driver/run.ts";
 import { LoadedCluster } from "./loaded-cluster.ts";

@@ -1,8 +1,8 @@
 /** One cluster of a deployment with the topic clients of the fault tests, their history and its checks. */
 
-import type { Deployment } from "../../../harness/deployment/deployment.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import type { Prng } from "../../../src/base/prng.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import type { Deployment } from "../../harness/deployment/deployment.ts";
 import type { TopicInput } from "../../sim/linear/topic-model.ts";
 import type { Exchange } from "../faults/checks/exchanges.ts";
 import { History, isAcknowledgedWrite } from "../faults/checks/history.ts";

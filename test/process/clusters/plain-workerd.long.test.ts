@@ -7,17 +7,17 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
-import { NO_USAGE, USAGE_PATH, type Usage } from "../../../harness/deployment/usage.ts";
-import { waitMs } from "../../../harness/wait.ts";
-import { freePorts } from "../../../host/network/ports.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
+import { freePorts } from "../../../host/ports.ts";
 import { COMPATIBILITY } from "../../../host/workerd/process-config.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
 import { bundleWorker } from "../../../tools/build/worker.ts";
+import { NO_USAGE, USAGE_PATH, type Usage } from "../../harness/deployment/usage.ts";
+import { waitMs } from "../../harness/wait.ts";
 import { testFolder } from "../../support/command.ts";
 import { DEPLOYMENT_TOKEN } from "../../support/registry-deployment.ts";
 
 const WORKERD: string = createRequire(import.meta.url)("workerd").default;
-const ENTRY = new URL("../../../harness/deployment/metered-worker.ts", import.meta.url);
+const ENTRY = new URL("../../harness/deployment/metered-worker.ts", import.meta.url);
 const QUIET_MS = 300_000;
 
 function configOf(port: number): string {

@@ -3,8 +3,8 @@
 import { cpSync, globSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { startControllers } from "../../../harness/controllers.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
+import { startControllers } from "../../harness/controllers.ts";
 import { testFolder } from "../../support/command.ts";
 import { flip } from "./local-quorum.ts";
 

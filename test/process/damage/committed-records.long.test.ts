@@ -2,8 +2,8 @@
 
 import { cpSync, renameSync, rmSync } from "node:fs";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { startControllers } from "../../../harness/controllers.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
+import { startControllers } from "../../harness/controllers.ts";
 import { testFolder } from "../../support/command.ts";
 import { runQuorate } from "../../support/recovery.ts";
 

@@ -3,14 +3,14 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFailed, onTestFinished } from "vitest";
-import { MAIN } from "../../../harness/command.ts";
-import { signalAll, workerdProcessesIn } from "../../../harness/controller-process.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import { type RunningQuorum, type StartOptions, start } from "../../../host/local/start.ts";
 import { parseEvent } from "../../../host/output/log-event.ts";
 import { DEFAULT_CONTROLLER_IDS } from "../../../host/storage/data/controller-ids.ts";
+import { findDatabase } from "../../../host/storage/databases/controller-databases.ts";
 import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
-import { findDatabase } from "../../../host/workerd/controller-databases.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { MAIN } from "../../harness/command.ts";
+import { signalAll, workerdProcessesIn } from "../../harness/controller-process.ts";
 import { startArguments } from "../../support/command.ts";
 import { storeState } from "../../support/store-state.ts";
 

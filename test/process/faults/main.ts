@@ -2,7 +2,7 @@
 
 import { tmpdir } from "node:os";
 import { Command, InvalidArgumentError, Option } from "commander";
-import { cleanUpOnExit } from "../../../harness/exit-cleanup.ts";
+import { cleanUpOnExit } from "../../harness/exit-cleanup.ts";
 import { type Report, runWorkload, type WorkloadPlan } from "./driver/run-workload.ts";
 import { SECURITIES } from "./network/security.ts";
 import { damageWorkload } from "./workloads/damage.ts";

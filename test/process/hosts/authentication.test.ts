@@ -7,11 +7,11 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { rotateToken } from "../../../cli/command/token.ts";
+import { rotateToken } from "../../../cli/access/token.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import { startBridge } from "../../../host/bridge/bridge.ts";
 import { type RunningQuorum, type StartOptions, start } from "../../../host/local/start.ts";
-import { freePorts } from "../../../host/network/ports.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { freePorts } from "../../../host/ports.ts";
 import { testFolder } from "../../support/command.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 

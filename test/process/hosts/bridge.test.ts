@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { WebSocket } from "ws";
 import { type Bridge, startBridge } from "../../../host/bridge/bridge.ts";
-import { freePorts } from "../../../host/network/ports.ts";
+import { freePorts } from "../../../host/ports.ts";
 import { type SingleProcess, startSingleProcess } from "../../../host/workerd/single-process.ts";
 import { ECHO_HEADER } from "../../../workers/controller/websocket-connection.ts";
 import { call, EchoClient, eventually, frameOf } from "./echo-client.ts";

@@ -2,10 +2,10 @@
 
 import { type AddressInfo, createServer } from "node:net";
 import { expect, test } from "vitest";
-import { Quorate } from "../../../harness/quorate.ts";
-import { SimulatedBroker } from "../../../harness/simulated-broker.ts";
 import { start } from "../../../host/local/start.ts";
-import { controllerConfig } from "../../../src/controller/quorum/controller-config.ts";
+import { controllerConfig } from "../../../src/controller/config/controller-config.ts";
+import { Quorate } from "../../harness/quorate.ts";
+import { SimulatedBroker } from "../../harness/simulated-broker.ts";
 import { testFolder } from "../../support/command.ts";
 
 test("a topic without a partition count gets num.partitions of the controller properties", async () => {

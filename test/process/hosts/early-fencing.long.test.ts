@@ -1,9 +1,9 @@
 /** Each host on machines tells its controller that a broker has closed its connections. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { Quorate } from "../../../harness/quorate.ts";
-import { SimulatedBroker } from "../../../harness/simulated-broker.ts";
 import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
+import { Quorate } from "../../harness/quorate.ts";
+import { SimulatedBroker } from "../../harness/simulated-broker.ts";
 
 const properties = { "broker.session.timeout.ms": "3600000" };
 

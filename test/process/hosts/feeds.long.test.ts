@@ -4,11 +4,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { MAIN } from "../../../harness/command.ts";
+import type { LogRecordType } from "../../../client/generated/types.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import { type RunningQuorum, start } from "../../../host/local/start.ts";
-import type { LogRecordType } from "../../../src/client/generated/types.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
-import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
+import { MAIN } from "../../harness/command.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 
 const data = mkdtempSync(join(tmpdir(), "quorate-feeds-"));

@@ -1,11 +1,11 @@
 /** No client of `quorate start` can act as a voter, or change the voters. */
 
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Quorate } from "../../../harness/quorate.ts";
 import { ConnectionLost } from "../../../host/local/demo/kafka-client.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { encodeControllerCall } from "../../../src/protocol/controller-call.ts";
 import { encodeCall } from "../../../workers/transport/gateway-codec.ts";
+import { Quorate } from "../../harness/quorate.ts";
 import { voterCommands } from "../../support/voter-changes.ts";
 
 const FIXED =

@@ -4,15 +4,15 @@ import { cpSync, existsSync, globSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { metricByController } from "../../../cli/command/controllers.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
+import { ROUTES } from "../../../workers/gateway/route-table.ts";
 import {
   type Deployment,
   type DeploymentOptions,
   deploy,
-} from "../../../harness/deployment/deployment.ts";
-import { NO_USAGE } from "../../../harness/deployment/usage.ts";
-import { waitMs } from "../../../harness/wait.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
-import { ROUTES } from "../../../workers/gateway/route-table.ts";
+} from "../../harness/deployment/deployment.ts";
+import { NO_USAGE } from "../../harness/deployment/usage.ts";
+import { waitMs } from "../../harness/wait.ts";
 import { testFolder } from "../../support/command.ts";
 import { voterCommands } from "../../support/voter-changes.ts";
 

@@ -4,9 +4,9 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { afterEach, expect, test } from "vitest";
-import { freePorts, LOOPBACK } from "../../../host/network/ports.ts";
+import { freePorts, LOOPBACK } from "../../../host/ports.ts";
 
-const PORTS = new URL("../../../host/network/ports.ts", import.meta.url);
+const PORTS = new URL("../../../host/ports.ts", import.meta.url);
 const OUTGOING = "/proc/sys/net/ipv4/ip_local_port_range";
 const taken: Server[] = [];
 

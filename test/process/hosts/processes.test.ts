@@ -2,13 +2,13 @@
 
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { saveBackup } from "../../../cli/transfer/backup.ts";
-import { Quorate } from "../../../harness/quorate.ts";
-import { freePorts } from "../../../host/network/ports.ts";
+import { saveBackup } from "../../../cli/restore/backup.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
+import { faultsOfMembers } from "../../../client/sentences/faults.ts";
 import { parseEvent } from "../../../host/output/log-event.ts";
+import { freePorts } from "../../../host/ports.ts";
 import { startSingleProcess } from "../../../host/workerd/single-process.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
-import { faultsOfMembers } from "../../../src/client/sentences/faults.ts";
+import { Quorate } from "../../harness/quorate.ts";
 import { testFolder } from "../../support/command.ts";
 import { execute } from "../transfer/kafka-files.ts";
 

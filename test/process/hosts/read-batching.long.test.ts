@@ -2,7 +2,7 @@
 
 import { connect } from "node:net";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { Quorate } from "../../../harness/quorate.ts";
+import { Quorate } from "../../harness/quorate.ts";
 
 const BROKER_IDS = Array.from({ length: 20 }, (_, index) => 101 + index);
 let quorate: Quorate;

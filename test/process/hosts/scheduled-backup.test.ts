@@ -3,7 +3,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import { testFolder } from "../../support/command.ts";
 import { deploy } from "../../support/registry-deployment.ts";
 import { BOOTSTRAP_TOKEN } from "../../unit/gateway/live-gateway.ts";

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { WebSocket } from "ws";
-import { freePorts } from "../../../host/network/ports.ts";
+import { freePorts } from "../../../host/ports.ts";
 import { type SingleProcess, startSingleProcess } from "../../../host/workerd/single-process.ts";
 import {
   MAX_MESSAGE_BYTES,

@@ -2,14 +2,14 @@
 
 import { buffer } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import { deploy } from "../../../harness/deployment/deployment.ts";
-import { Link } from "../../../harness/network/link.ts";
-import { SimulatedBroker } from "../../../harness/simulated-broker.ts";
+import type { KafkaSnapshot } from "../../../client/generated/types.ts";
 import { startBridge } from "../../../host/bridge/bridge.ts";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
-import { freePorts, LOOPBACK } from "../../../host/network/ports.ts";
-import { METADATA_TOPIC } from "../../../src/base/metadata-topic.ts";
-import type { KafkaSnapshot } from "../../../src/client/generated/types.ts";
+import { freePorts, LOOPBACK } from "../../../host/ports.ts";
+import { METADATA_TOPIC } from "../../../src/base/uuid.ts";
+import { deploy } from "../../harness/deployment/deployment.ts";
+import { Link } from "../../harness/network/link.ts";
+import { SimulatedBroker } from "../../harness/simulated-broker.ts";
 
 const BROKERS = 100;
 /** Long enough for all first parts to be unconfirmed at the same time. */

@@ -5,12 +5,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { MAIN } from "../../../harness/command.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { type RunningQuorum, type StartOptions, start } from "../../../host/local/start.ts";
 import { runningProcesses } from "../../../host/storage/data/running-processes.ts";
 import { RestartBackoff } from "../../../host/workerd/restart-backoff.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { MAIN } from "../../harness/command.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 import { workerSource } from "./echo-source.ts";
 

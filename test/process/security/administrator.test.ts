@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { start } from "../../../host/local/start.ts";
-import { Operation, Permission, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation, Permission, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import { startArguments } from "../../support/command.ts";
 import { liveClient } from "../../unit/client/live-client.ts";
 import {
@@ -41,7 +41,7 @@ test("a controller that restarts with other super users logs that, and only the 
   const onCluster = {
     resourceType: ResourceType.CLUSTER,
     resourceName: "kafka-cluster",
-    operation: Operation.ALL,
+    operation: AclOperation.ALL,
   };
   new HttpClient(cluster).allow(
     acl({ ...onCluster, principal: "User:*", permissionType: Permission.DENY }),

@@ -2,8 +2,8 @@
 
 import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
-import { formatControllers, type HostedController } from "../../../harness/controllers.ts";
-import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
+import { formatControllers, type HostedController } from "../../harness/controllers.ts";
 import { quorate, testFolder } from "../../support/command.ts";
 import { Follower } from "../../support/follower.ts";
 

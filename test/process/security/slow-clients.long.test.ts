@@ -4,13 +4,13 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import WebSocket from "ws";
-import type { ControllerProcess } from "../../../harness/controller-process.ts";
-import { Quorate } from "../../../harness/quorate.ts";
-import { SimulatedBroker } from "../../../harness/simulated-broker.ts";
 import { startBridge } from "../../../host/bridge/bridge.ts";
-import { freePorts } from "../../../host/network/ports.ts";
+import { freePorts } from "../../../host/ports.ts";
 import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
 import { encodeRequest } from "../../../src/protocol/request-frame.ts";
+import type { ControllerProcess } from "../../harness/controller-process.ts";
+import { Quorate } from "../../harness/quorate.ts";
+import { SimulatedBroker } from "../../harness/simulated-broker.ts";
 
 const MIB = 1024 * 1024;
 const CONTROLLER = "quorate_limit_exceeded_total";

@@ -3,11 +3,11 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { readSource, type Source } from "../../../host/restore/source.ts";
+import { readBackupFile } from "../../../host/restore/sources/backup-file.ts";
+import { Workspace } from "../../../host/restore/sources/workspace.ts";
+import { findDatabase } from "../../../host/storage/databases/controller-databases.ts";
 import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
-import { readSource, type Source } from "../../../host/transfer/source.ts";
-import { readBackupFile } from "../../../host/transfer/sources/backup-file.ts";
-import { Workspace } from "../../../host/transfer/sources/workspace.ts";
-import { findDatabase } from "../../../host/workerd/controller-databases.ts";
 import { encodeControlRecord } from "../../../src/protocol/control-record.ts";
 import { encodeBatch } from "../../../src/protocol/record-batch.ts";
 import { encodeBackupHeader } from "../../../workers/gateway/backup/backup-header.ts";

@@ -3,12 +3,12 @@
 import { existsSync, globSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { saveBackup } from "../../../cli/transfer/backup.ts";
+import { saveBackup } from "../../../cli/restore/backup.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import { type StartOptions, start } from "../../../host/local/start.ts";
+import { readKafkaDirectory } from "../../../host/restore/sources/kafka-directory.ts";
 import { controllerIdsOf } from "../../../host/storage/data/controller-ids.ts";
-import { readKafkaDirectory } from "../../../host/transfer/sources/kafka-directory.ts";
-import { findDatabase } from "../../../host/workerd/controller-databases.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { findDatabase } from "../../../host/storage/databases/controller-databases.ts";
 import { votersIn } from "../../../src/raft/membership/voter-set.ts";
 import { quorate, testFolder } from "../../support/command.ts";
 import { freeTriple } from "../../support/free-triple.ts";

@@ -4,11 +4,11 @@ import { renameSync, rmSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { readStatus } from "../../../cli/command/status.ts";
-import { type HostedController, startControllers } from "../../../harness/controllers.ts";
+import { readStatus } from "../../../cli/inspection/status.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import { call } from "../../../host/network/dialer/handshake.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { type HostedController, startControllers } from "../../harness/controllers.ts";
 import { testFolder } from "../../support/command.ts";
 import { loseDisks, rejoin, returnWithLostDisk, runQuorate } from "../../support/recovery.ts";
 

@@ -3,7 +3,7 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { saveBackup } from "../../../cli/transfer/backup.ts";
+import { saveBackup } from "../../../cli/restore/backup.ts";
 import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
 import { testFolder } from "../../support/command.ts";
 import { liveClient } from "../../unit/client/live-client.ts";

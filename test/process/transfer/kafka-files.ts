@@ -2,7 +2,7 @@
 
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type TransferOptions, transfer } from "../../../host/transfer/transfer.ts";
+import { type TransferOptions, transfer } from "../../../host/restore/transfer.ts";
 import {
   encodeControlRecord,
   type NewControlRecord,

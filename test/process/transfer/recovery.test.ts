@@ -2,8 +2,8 @@
 
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { type TransferOptions, transfer } from "../../../host/transfer/transfer.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
+import { type TransferOptions, transfer } from "../../../host/restore/transfer.ts";
 import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { encodeBackupHeader } from "../../../workers/gateway/backup/backup-header.ts";
 import { quorate, testFolder } from "../../support/command.ts";

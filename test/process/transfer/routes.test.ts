@@ -7,10 +7,10 @@ import {
   type CheckOptions,
   checkMigration,
   reportOf,
-} from "../../../host/transfer/migrate/migration-check.ts";
-import { replay } from "../../../host/transfer/replay.ts";
-import { readKafkaDirectory } from "../../../host/transfer/sources/kafka-directory.ts";
-import { Workspace } from "../../../host/transfer/sources/workspace.ts";
+} from "../../../host/restore/migrate/migration-check.ts";
+import { replay } from "../../../host/restore/replay.ts";
+import { readKafkaDirectory } from "../../../host/restore/sources/kafka-directory.ts";
+import { Workspace } from "../../../host/restore/sources/workspace.ts";
 import { APIS } from "../../../src/protocol/apis.ts";
 import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { kafkaDirectory, VOTERS } from "./kafka-files.ts";

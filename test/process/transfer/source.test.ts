@@ -3,10 +3,10 @@
 import { readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { requireSupported } from "../../../host/transfer/checks.ts";
-import type { ReplayedCopy } from "../../../host/transfer/replay.ts";
-import { readSource, type Source } from "../../../host/transfer/source.ts";
-import { Workspace } from "../../../host/transfer/sources/workspace.ts";
+import { requireSupported } from "../../../host/restore/checks.ts";
+import type { ReplayedCopy } from "../../../host/restore/replay.ts";
+import { readSource, type Source } from "../../../host/restore/source.ts";
+import { Workspace } from "../../../host/restore/sources/workspace.ts";
 import { takeoverEpoch } from "../../../src/controller/restore/takeover.ts";
 import { decodeRecord, type NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readBatches, readRecords } from "../../../src/protocol/record-batch.ts";

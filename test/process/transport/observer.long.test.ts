@@ -3,7 +3,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { startControllers } from "../../../harness/controllers.ts";
+import { startControllers } from "../../harness/controllers.ts";
 import { testFolder } from "../../support/command.ts";
 
 test("an observer without the rights of a voter recovers a lost database", async () => {

@@ -4,17 +4,17 @@ import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { connect } from "node:net";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import {
-  type Controllers,
-  type HostedController,
-  startControllers,
-} from "../../../harness/controllers.ts";
-import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import { parseToken } from "../../../src/controller/api/access-token-text.ts";
 import { decodeCallResponse, encodeControllerCall } from "../../../src/protocol/controller-call.ts";
 import { PREFIX_BYTES, withLengthPrefix } from "../../../src/protocol/frame-splitter.ts";
 import { decodeReply, encodeCall } from "../../../workers/transport/gateway-codec.ts";
+import {
+  type Controllers,
+  type HostedController,
+  startControllers,
+} from "../../harness/controllers.ts";
+import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 
 const ids = [0, 17, 3000];
 const folder = makeTestFolder("three-controllers");

@@ -4,8 +4,8 @@
  */
 
 import {
+  AclOperation,
   CLUSTER_NAME,
-  Operation,
   PatternType,
   Permission,
   ResourceType,
@@ -117,7 +117,7 @@ export class AclEnforcement implements Area {
       patternTypeFilter: revoked?.patternType ?? PatternType.ANY,
       principalFilter: this.#principal,
       hostFilter: revoked?.host ?? null,
-      operation: revoked?.operation ?? Operation.ANY,
+      operation: revoked?.operation ?? AclOperation.ANY,
       permissionType: revoked?.permissionType ?? Permission.ANY,
     };
     const removed = rules.filter((rule) => revoked === null || aclKey(rule) === aclKey(revoked));
@@ -162,7 +162,7 @@ export class AclEnforcement implements Area {
     const entry = {
       principal: this.#principal,
       host: this.#host(),
-      operation: admin.once(2) ? Operation.ALL : admin.pick(operations),
+      operation: admin.once(2) ? AclOperation.ALL : admin.pick(operations),
       permissionType: admin.once(5) ? Permission.DENY : Permission.ALLOW,
     };
     const topic = { ...entry, resourceType: ResourceType.TOPIC };
@@ -175,7 +175,11 @@ export class AclEnforcement implements Area {
         // CREATE on the cluster allows creating every topic, so it is left out.
         return {
           ...entry,
-          operation: admin.pick([Operation.ALTER, Operation.ALTER_CONFIGS, Operation.DESCRIBE]),
+          operation: admin.pick([
+            AclOperation.ALTER,
+            AclOperation.ALTER_CONFIGS,
+            AclOperation.DESCRIBE,
+          ]),
           resourceType: ResourceType.CLUSTER,
           patternType: LITERAL,
           resourceName: CLUSTER_NAME,
@@ -244,5 +248,5 @@ function isAbout(
   probe: Pick<(typeof PROBES)[number], "operation" | "onCluster">,
 ): boolean {
   if ((resourceType === ResourceType.CLUSTER) !== probe.onCluster) return false;
-  return operation === Operation.ALL || operation === probe.operation;
+  return operation === AclOperation.ALL || operation === probe.operation;
 }

@@ -4,8 +4,8 @@
  */
 
 import {
+  AclOperation,
   CLUSTER_NAME,
-  Operation,
   PatternType,
   Permission,
   ResourceType,
@@ -66,7 +66,7 @@ export class AclRequests implements Area {
       { ...right, resourceType: ResourceType.CLUSTER, resourceName: "another" },
       { ...right, resourceName: "" },
       { ...right, resourcePatternType: PatternType.MATCH },
-      { ...right, operation: Operation.ANY },
+      { ...right, operation: AclOperation.ANY },
       { ...right, operation: UNKNOWN },
       { ...right, principal: "nobody" },
       { ...right, host: "" },
@@ -107,12 +107,12 @@ export class AclRequests implements Area {
       principal: admin.once(10) ? "User:*" : `User:${admin.pick(COMMON_USERS)}`,
       host: admin.pick(HOSTS),
       operation: admin.pick([
-        Operation.ALL,
-        Operation.READ,
-        Operation.CREATE,
-        Operation.ALTER,
-        Operation.DESCRIBE,
-        Operation.ALTER_CONFIGS,
+        AclOperation.ALL,
+        AclOperation.READ,
+        AclOperation.CREATE,
+        AclOperation.ALTER,
+        AclOperation.DESCRIBE,
+        AclOperation.ALTER_CONFIGS,
       ]),
       permissionType: admin.once(3) ? Permission.DENY : Permission.ALLOW,
     };
@@ -137,7 +137,7 @@ export class AclRequests implements Area {
       };
     }
     if (kind === 5) {
-      const operation = admin.pick([Operation.CREATE_TOKENS, Operation.DESCRIBE_TOKENS]);
+      const operation = admin.pick([AclOperation.CREATE_TOKENS, AclOperation.DESCRIBE_TOKENS]);
       const resourceName = `User:${admin.pick(COMMON_USERS)}`;
       return { ...entry, operation, resourceType: USER, patternType: LITERAL, resourceName };
     }
@@ -156,7 +156,9 @@ export class AclRequests implements Area {
       patternTypeFilter,
       principalFilter: namesUser ? `User:${admin.pick(COMMON_USERS)}` : null,
       hostFilter: admin.once(4) ? admin.pick(HOSTS) : null,
-      operation: admin.once(3) ? admin.pick([Operation.ALL, Operation.READ]) : Operation.ANY,
+      operation: admin.once(3)
+        ? admin.pick([AclOperation.ALL, AclOperation.READ])
+        : AclOperation.ANY,
       permissionType: admin.pick([
         Permission.ANY,
         Permission.ANY,

@@ -1,7 +1,7 @@
 /** Requests that change nothing and whose response shows whether the principal has a permission. */
 
 import { ErrorCode } from "../../../src/base/error-code.ts";
-import { Operation } from "../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../../src/protocol/acl-vocabulary.ts";
 import type { ApiName, RequestInit } from "../../../src/protocol/apis.ts";
 import { ConfigResource } from "../../../src/state/model/metadata-view.ts";
 
@@ -21,7 +21,7 @@ const timeoutMs = 3000;
 export const PROBES: readonly AnyProbe[] = [
   {
     api: "createTopics",
-    operation: Operation.CREATE,
+    operation: AclOperation.CREATE,
     onCluster: false,
     body: (name) => ({
       topics: [{ name, numPartitions: 1, replicationFactor: 1 }],
@@ -31,13 +31,13 @@ export const PROBES: readonly AnyProbe[] = [
   },
   {
     api: "createPartitions",
-    operation: Operation.ALTER,
+    operation: AclOperation.ALTER,
     onCluster: false,
     body: (name) => ({ topics: [{ name, count: 2, assignments: null }], timeoutMs }),
   },
   {
     api: "incrementalAlterConfigs",
-    operation: Operation.ALTER_CONFIGS,
+    operation: AclOperation.ALTER_CONFIGS,
     onCluster: false,
     body: (resourceName) => ({
       resources: [{ resourceType: ConfigResource.TOPIC, resourceName, configs: [] }],
@@ -46,13 +46,13 @@ export const PROBES: readonly AnyProbe[] = [
   },
   {
     api: "electLeaders",
-    operation: Operation.ALTER,
+    operation: AclOperation.ALTER,
     onCluster: true,
     body: () => ({ topicPartitions: [], timeoutMs }),
   },
   {
     api: "alterClientQuotas",
-    operation: Operation.ALTER_CONFIGS,
+    operation: AclOperation.ALTER_CONFIGS,
     onCluster: true,
     body: () => ({
       entries: [
@@ -66,7 +66,7 @@ export const PROBES: readonly AnyProbe[] = [
   },
   {
     api: "listPartitionReassignments",
-    operation: Operation.DESCRIBE,
+    operation: AclOperation.DESCRIBE,
     onCluster: true,
     body: () => ({ topics: [], timeoutMs }),
   },

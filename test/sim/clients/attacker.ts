@@ -3,8 +3,8 @@
  * completes no request. Checks the rule `attacks-refused`; the other invariants show that the quorum is unaffected.
  */
 
-import { METADATA_TOPIC } from "../../../src/base/metadata-topic.ts";
 import type { Prng } from "../../../src/base/prng.ts";
+import { METADATA_TOPIC } from "../../../src/base/uuid.ts";
 import type { TokenChange } from "../../../src/controller/api/access-tokens.ts";
 import type { ApiReply } from "../../../src/controller/api/api.ts";
 import type { RequestIdentity } from "../../../src/controller/api/request-identity.ts";

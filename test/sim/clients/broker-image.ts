@@ -3,9 +3,8 @@
  * controllers' own code.
  */
 
-import { METADATA_TOPIC } from "../../../src/base/metadata-topic.ts";
-import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
-import { ApplyingLog, type LogView } from "../../../src/controller/quorum/applying-log.ts";
+import { METADATA_TOPIC, METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
+import { ApplyingLog, type LogView } from "../../../src/controller/metadata/applying-log.ts";
 import type { RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
 import { readBatches } from "../../../src/protocol/record-batch.ts";
 import { Snapshots } from "../../../src/raft/storage/snapshots.ts";

@@ -8,7 +8,7 @@ import {
   type ResponseOf,
 } from "../../../src/protocol/apis.ts";
 import { encode } from "../../../src/protocol/codec.ts";
-import { defaultPrincipalData } from "../../../src/protocol/messages/connection/default-principal-data.ts";
+import { defaultPrincipalData } from "../../../src/protocol/messages/connection.ts";
 import { decodeResponse, encodeRequest } from "../../../src/protocol/request-frame.ts";
 import type { KafkaLink } from "./kafka-link.ts";
 

@@ -6,7 +6,7 @@
 import type { Prng } from "../../../src/base/prng.ts";
 import type { ApiReply, ApiRequest, WriteApi } from "../../../src/controller/api/api.ts";
 import {
-  Operation,
+  AclOperation,
   PatternType,
   Permission,
   ResourceType,
@@ -111,7 +111,7 @@ function sharedConfig(): SharedSetting {
 
 function sharedAcl(): SharedSetting {
   const principal = `User:${NAME}`;
-  const entry = { operation: Operation.READ, permissionType: Permission.ALLOW };
+  const entry = { operation: AclOperation.READ, permissionType: Permission.ALLOW };
   const creation = {
     resourceType: ResourceType.GROUP,
     resourceName: NAME,

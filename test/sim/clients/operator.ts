@@ -3,9 +3,8 @@
  * and hostile requests.
  */
 
-import { METADATA_TOPIC } from "../../../src/base/metadata-topic.ts";
 import type { Prng } from "../../../src/base/prng.ts";
-import { randomUuid, ZERO_UUID } from "../../../src/base/uuid.ts";
+import { METADATA_TOPIC, randomUuid, ZERO_UUID } from "../../../src/base/uuid.ts";
 import type { ApiName, RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
 import { FIRST_BROKER_ID } from "../plan.ts";
 import type { World } from "../world/world.ts";

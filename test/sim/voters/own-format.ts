@@ -1,6 +1,6 @@
 /** What the host of a controller that was formatted alone passes to it. */
 
-import { type OwnFormat, ownFormat } from "../../../harness/controller/cluster-options.ts";
+import { type OwnFormat, ownFormat } from "../../harness/controller/cluster-options.ts";
 import type { ControllerHost } from "../world/controller-host.ts";
 import type { World } from "../world/world.ts";
 

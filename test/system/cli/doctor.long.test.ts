@@ -6,13 +6,13 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { builtWorker } from "#worker";
 import { collectFacts } from "../../../cli/doctor/collect-facts.ts";
 import { type Report, reportOf } from "../../../cli/doctor/report.ts";
-import { Authority } from "../../../harness/certificates.ts";
-import { startControllers } from "../../../harness/controllers.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import { firstTokenText } from "../../../host/storage/secrets/first-token.ts";
 import { newSecret } from "../../../host/storage/secrets/secret-sources.ts";
 import { COMPATIBILITY } from "../../../host/workerd/process-config.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
-import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
+import { Authority } from "../../harness/certificates.ts";
+import { startControllers } from "../../harness/controllers.ts";
 import { quorate, testFolder } from "../../support/command.ts";
 
 /** Their results depend on the load of the machine. */

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { freePorts } from "../../../host/network/ports.ts";
+import { freePorts } from "../../../host/ports.ts";
 import { identityOf } from "../../../host/storage/data/running-processes.ts";
 import { runUntil } from "../../support/command.ts";
 

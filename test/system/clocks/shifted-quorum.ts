@@ -4,12 +4,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, vi } from "vitest";
-import { ShiftedClocks } from "../../../harness/clock/shifted-clocks.ts";
-import { MAIN } from "../../../harness/command.ts";
-import { signalAll, workerdProcessesIn } from "../../../harness/controller-process.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import { start } from "../../../host/local/start.ts";
-import { launchedDirectory } from "../../../host/workerd/controller-databases.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { launchedDirectory } from "../../../host/storage/databases/controller-databases.ts";
+import { ShiftedClocks } from "../../harness/clock/shifted-clocks.ts";
+import { MAIN } from "../../harness/command.ts";
+import { signalAll, workerdProcessesIn } from "../../harness/controller-process.ts";
 import { freeTriple } from "../../support/free-triple.ts";
 
 export const HOUR_S = 3600;

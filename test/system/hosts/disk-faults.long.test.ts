@@ -5,16 +5,18 @@ import { once } from "node:events";
 import { rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { readStatus } from "../../../cli/command/status.ts";
-import { CommandProcess } from "../../../harness/controller-process.ts";
-import { formatControllers } from "../../../harness/controllers.ts";
-import { freePorts } from "../../../host/network/ports.ts";
+import { readStatus } from "../../../cli/inspection/status.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
+import { faultsOfMembers, faultsOfMetrics } from "../../../client/sentences/faults.ts";
 import { parseEvent } from "../../../host/output/log-event.ts";
-import { processFolder } from "../../../host/workerd/controller-databases.ts";
-import { STORAGE_FOLDER } from "../../../host/workerd/process-config.ts";
+import { freePorts } from "../../../host/ports.ts";
+import {
+  processFolder,
+  STORAGE_FOLDER,
+} from "../../../host/storage/databases/controller-databases.ts";
 import { startSingleProcess } from "../../../host/workerd/single-process.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
-import { faultsOfMembers, faultsOfMetrics } from "../../../src/client/sentences/faults.ts";
+import { CommandProcess } from "../../harness/controller-process.ts";
+import { formatControllers } from "../../harness/controllers.ts";
 import { testFolder } from "../../support/command.ts";
 
 const DISK_BYTES = 8 << 20;

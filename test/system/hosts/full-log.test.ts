@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { formatControllers } from "../../../harness/controllers.ts";
+import { formatControllers } from "../../harness/controllers.ts";
 import { MAIN, testFolder } from "../../support/command.ts";
 import { setQuotaAt } from "../../support/set-quota.ts";
 

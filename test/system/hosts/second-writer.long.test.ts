@@ -3,9 +3,9 @@
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
-import { signalAll, workerdProcessesIn } from "../../../harness/controller-process.ts";
-import { startControllers } from "../../../harness/controllers.ts";
 import { isLocked } from "../../../host/storage/data/kernel-lock.ts";
+import { signalAll, workerdProcessesIn } from "../../harness/controller-process.ts";
+import { startControllers } from "../../harness/controllers.ts";
 import { MAIN, runUntil, startArguments, testFolder } from "../../support/command.ts";
 import { setQuotaAt } from "../../support/set-quota.ts";
 

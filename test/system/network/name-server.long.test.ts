@@ -5,10 +5,10 @@ import { writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { Network } from "../../../harness/network/network.ts";
 import { readHeader } from "../../../host/network/front/read-header.ts";
 import type { DialResult } from "../../../workers/bindings/dial.ts";
 import { encodeHeader } from "../../../workers/bindings/stream-header.ts";
+import { Network } from "../../harness/network/network.ts";
 import { testFolder } from "../../support/command.ts";
 
 const DIALER = `

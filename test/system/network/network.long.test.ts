@@ -6,9 +6,9 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import { startControllers } from "../../../harness/controllers.ts";
-import type { Host } from "../../../harness/network/host.ts";
-import { Network } from "../../../harness/network/network.ts";
+import { startControllers } from "../../harness/controllers.ts";
+import type { Host } from "../../harness/network/host.ts";
+import { Network } from "../../harness/network/network.ts";
 import { testFolder } from "../../support/command.ts";
 
 const PORT = 7;
@@ -72,7 +72,7 @@ test("a name follows the address of its host", async () => {
 
 test("the processes of a network end when its creator is killed", async () => {
   const script = `
-    const { Network } = await import("${join(import.meta.dirname, "../../../harness/network/network.ts")}");
+    const { Network } = await import("${join(import.meta.dirname, "../../harness/network/network.ts")}");
     const network = await Network.create();
     const host = await network.addHost("a.test");
     const program = host.spawn(["sh", "-c", "echo; exec sleep 600"]);

@@ -2,9 +2,9 @@
 
 import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
-import { Inspector } from "../../../harness/inspector.ts";
-import { Quorate } from "../../../harness/quorate.ts";
-import { freePorts } from "../../../host/network/ports.ts";
+import { freePorts } from "../../../host/ports.ts";
+import { Inspector } from "../../harness/inspector.ts";
+import { Quorate } from "../../harness/quorate.ts";
 import { closed, tcpClient } from "../../support/started-front.ts";
 
 const CONNECTIONS = 6000;

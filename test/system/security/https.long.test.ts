@@ -7,13 +7,13 @@ import { text } from "node:stream/consumers";
 import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { WebSocket } from "ws";
-import { Authority } from "../../../harness/certificates.ts";
-import { type Controllers, formatControllers } from "../../../harness/controllers.ts";
-import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { firstTokenText } from "../../../host/storage/secrets/first-token.ts";
 import { newSecret } from "../../../host/storage/secrets/secret-sources.ts";
-import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/quorum/administrator.ts";
-import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
+import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/config/administrator.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
+import { Authority } from "../../harness/certificates.ts";
+import { type Controllers, formatControllers } from "../../harness/controllers.ts";
+import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 
 const folder = makeTestFolder("https");
 const authority = new Authority(folder.path);

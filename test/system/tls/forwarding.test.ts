@@ -5,10 +5,10 @@ import { once } from "node:events";
 import { PassThrough } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { Authority } from "../../../harness/certificates.ts";
-import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { readHeader } from "../../../host/network/front/read-header.ts";
 import { END_REPORT, encodeHeader } from "../../../workers/bindings/stream-header.ts";
+import { Authority } from "../../harness/certificates.ts";
+import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import {
   closed,
   exchange,

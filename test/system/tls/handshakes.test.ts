@@ -4,9 +4,9 @@ import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { type ConnectionOptions, createServer } from "node:tls";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { Authority } from "../../../harness/certificates.ts";
-import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { tlsFailure } from "../../../host/network/tls/tls-failures.ts";
+import { Authority } from "../../harness/certificates.ts";
+import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import {
   closed,
   exchange,

@@ -6,8 +6,8 @@ import { get } from "node:https";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import { Authority } from "../../../harness/certificates.ts";
 import { type HttpFrontOptions, startHttpFront } from "../../../host/network/front/http-front.ts";
+import { Authority } from "../../harness/certificates.ts";
 import { testFolder } from "../../support/command.ts";
 import {
   closed,

@@ -3,9 +3,9 @@
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { Authority } from "../../../harness/certificates.ts";
 import { principalMapping } from "../../../host/network/tls/principal-mapping.ts";
 import { subjectName } from "../../../host/network/tls/subject-name.ts";
+import { Authority } from "../../harness/certificates.ts";
 import { SUBJECTS } from "../../support/certificate-subjects.ts";
 import { testFolder } from "../../support/command.ts";
 

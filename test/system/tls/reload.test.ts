@@ -11,8 +11,8 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { Authority } from "../../../harness/certificates.ts";
 import type { ListenerTls } from "../../../host/network/tls/listener-tls.ts";
+import { Authority } from "../../harness/certificates.ts";
 import { testFolder } from "../../support/command.ts";
 import { exchange, startedFront, tlsClient } from "../../support/started-front.ts";
 

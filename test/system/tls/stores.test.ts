@@ -3,8 +3,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { Authority, openssl, pkcs12Store } from "../../../harness/certificates.ts";
-import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
+import { Authority, openssl, pkcs12Store } from "../../harness/certificates.ts";
+import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import { Events, exchange, openTls, startedFront, tlsClient } from "../../support/started-front.ts";
 
 const folder = makeTestFolder("stores");

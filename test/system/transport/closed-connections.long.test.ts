@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { createServer } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { formatControllers } from "../../../harness/controllers.ts";
+import { formatControllers } from "../../harness/controllers.ts";
 import { testFolder } from "../../support/command.ts";
 
 const ATTEMPTS = 100;

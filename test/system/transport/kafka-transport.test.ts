@@ -2,8 +2,7 @@
 
 import { appendFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { Authority, openssl } from "../../../harness/certificates.ts";
-import { freePorts } from "../../../host/network/ports.ts";
+import { freePorts } from "../../../host/ports.ts";
 import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
 import { APIS } from "../../../src/protocol/apis.ts";
 import {
@@ -11,6 +10,7 @@ import {
   encodeConfirmLeaderRequest,
 } from "../../../src/protocol/confirm-leader.ts";
 import { decodeResponse, encodeRequest } from "../../../src/protocol/request-frame.ts";
+import { Authority, openssl } from "../../harness/certificates.ts";
 import { testFolder } from "../../support/command.ts";
 import {
   Client,

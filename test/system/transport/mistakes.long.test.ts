@@ -3,9 +3,9 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { Authority } from "../../../harness/certificates.ts";
-import { type Controllers, formatControllers } from "../../../harness/controllers.ts";
-import { format } from "../../../host/storage/format/format.ts";
+import { format } from "../../../host/controller/format/format.ts";
+import { Authority } from "../../harness/certificates.ts";
+import { type Controllers, formatControllers } from "../../harness/controllers.ts";
 import { testFolder } from "../../support/command.ts";
 
 /** Two voters with TLS. The certificate of the second is from `issuer`, by default from the authority that both trust. */

@@ -3,9 +3,9 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { Authority } from "../../../harness/certificates.ts";
-import { type HostedController, startControllers } from "../../../harness/controllers.ts";
-import { QuorateClient } from "../../../src/client/quorate-client.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
+import { Authority } from "../../harness/certificates.ts";
+import { type HostedController, startControllers } from "../../harness/controllers.ts";
 import { testFolder } from "../../support/command.ts";
 import { startObserver } from "../../support/observer.ts";
 

@@ -2,18 +2,18 @@
 
 import { expect, onTestFinished, test } from "vitest";
 import { metricByController } from "../../../cli/command/controllers.ts";
-import { MAIN } from "../../../harness/command.ts";
-import { CommandProcess } from "../../../harness/controller-process.ts";
-import { formatControllers } from "../../../harness/controllers.ts";
-import { waitUntil } from "../../../harness/kafka/deadline.ts";
+import { MAIN } from "../../harness/command.ts";
+import { CommandProcess } from "../../harness/controller-process.ts";
+import { formatControllers } from "../../harness/controllers.ts";
+import { waitUntil } from "../../harness/kafka/deadline.ts";
 import {
   copyWithOtherLayout,
   extractRevision,
   type PreviousBuild,
   previousRevision,
-} from "../../../harness/previous-build.ts";
-import { Quorate } from "../../../harness/quorate.ts";
-import { SimulatedBroker } from "../../../harness/simulated-broker.ts";
+} from "../../harness/previous-build.ts";
+import { Quorate } from "../../harness/quorate.ts";
+import { SimulatedBroker } from "../../harness/simulated-broker.ts";
 import { testFolder } from "../../support/command.ts";
 
 const WAIT_MS = 60_000;

@@ -10,7 +10,7 @@ import { RECONNECT_WAIT_MS, startBridge } from "../../../host/bridge/bridge.ts";
 import { MAX_SILENCE_MS } from "../../../host/bridge/keep-alive.ts";
 import { UNUSED_TIMEOUT_MS } from "../../../host/bridge/link.ts";
 import { OVERDUE_MS } from "../../../host/bridge/local-connection.ts";
-import { freePorts, LOOPBACK } from "../../../host/network/ports.ts";
+import { freePorts, LOOPBACK } from "../../../host/ports.ts";
 import { withLengthPrefix } from "../../../src/protocol/frame-splitter.ts";
 import { CLIENT_ENDED_CODE } from "../../../workers/controller/websocket-connection.ts";
 

@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { formatLine } from "../../../cli/server/event-lines.ts";
-import { Cluster } from "../../../harness/controller/cluster.ts";
+import { Cluster } from "../../harness/controller/cluster.ts";
 import { heartbeat, joinBroker } from "../controller/kafka/requests.ts";
 
 const NOW = new Date(2026, 0, 1, 14, 5, 37);

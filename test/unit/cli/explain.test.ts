@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import { QuorateError } from "../../../client/http/quorate-error.ts";
 import { explain } from "../../../host/output/explain.ts";
-import { QuorateError } from "../../../src/client/http/quorate-error.ts";
 
 test.each([
   [

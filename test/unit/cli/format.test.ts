@@ -9,7 +9,7 @@ import { readMetaProperties } from "../../../host/storage/data/meta-properties.t
 import { isFirstStart, readFormatDocument } from "../../../host/storage/data/metadata-directory.ts";
 import { firstTokenOf } from "../../../host/storage/secrets/first-token.ts";
 import { present } from "../../../src/base/assert.ts";
-import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
 import { testFolder } from "../../support/command.ts";
 
 const A = "JEXY6aqzQY-32P5TStzaFg";

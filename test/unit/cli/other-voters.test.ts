@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { OtherVoters, type Quorum } from "../../../host/controller/other-voters.ts";
-import { requireNoLeader } from "../../../host/transfer/quorum-probe.ts";
+import { requireNoLeader } from "../../../host/restore/quorum-probe.ts";
 
 /** `caughtUp` has the times of the voters 1, 2 and 3. */
 function quorum(leaderId: number, leaderEpoch: number, caughtUp: readonly bigint[]): Quorum {

@@ -9,7 +9,7 @@ import { setJson } from "../../../cli/command/output.ts";
 import { examplesOf } from "../../../cli/help/help.ts";
 import { EXAMPLES, OWN_STATUSES, TASKS } from "../../../cli/help/tasks.ts";
 import { createProgram } from "../../../cli/program.ts";
-import { QuorateError } from "../../../src/client/http/quorate-error.ts";
+import { QuorateError } from "../../../client/http/quorate-error.ts";
 import { COMMAND_REFERENCE, commandReference } from "../../../tools/command-reference.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");

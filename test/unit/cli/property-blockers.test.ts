@@ -1,7 +1,7 @@
 /** The properties of Apache controllers that `quorate migrate check` reports. */
 
 import { expect, test } from "vitest";
-import { checkProperties } from "../../../host/transfer/migrate/property-blockers.ts";
+import { checkProperties } from "../../../host/restore/migrate/property-blockers.ts";
 
 const COMBINED = {
   "process.roles": "broker,controller",

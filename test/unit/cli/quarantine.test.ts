@@ -13,16 +13,16 @@ import {
 import { basename, dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import {
+  databasePaths,
+  incompletenessOf,
+  singleFolder,
+} from "../../../host/storage/databases/controller-databases.ts";
+import {
   completeQuarantine,
   endLoss,
   lossOf,
   quarantine,
 } from "../../../host/storage/databases/quarantine.ts";
-import {
-  databasePaths,
-  incompletenessOf,
-  singleFolder,
-} from "../../../host/workerd/controller-databases.ts";
 import { Recoveries } from "../../../host/workerd/recoveries.ts";
 import { StorageGuard } from "../../../host/workerd/storage-guard.ts";
 import type { Env } from "../../../workers/bindings/env.ts";

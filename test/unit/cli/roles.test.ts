@@ -1,10 +1,10 @@
 /** What the roles of `quorate acl` allow, and what the commands for tokens and the bridge say about permissions. */
 
 import { expect, test, vi } from "vitest";
+import { allowRoles, listAcls, removeRoles } from "../../../cli/access/acl.ts";
+import { createToken } from "../../../cli/access/token.ts";
 import { waitForQuorum } from "../../../cli/bridge/bridge-command.ts";
-import { allowRoles, listAcls, removeRoles } from "../../../cli/command/acl.ts";
-import { createToken } from "../../../cli/command/token.ts";
-import { unreachable } from "../../../src/client/http/quorate-error.ts";
+import { unreachable } from "../../../client/http/quorate-error.ts";
 import { liveClient } from "../client/live-client.ts";
 import { LiveGateway, WITH_AUTHORIZER } from "../gateway/live-gateway.ts";
 

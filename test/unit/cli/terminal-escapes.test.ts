@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import { connect } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { startBridge } from "../../../host/bridge/bridge.ts";
-import { freePorts, LOOPBACK } from "../../../host/network/ports.ts";
+import { freePorts, LOOPBACK } from "../../../host/ports.ts";
 import { logJson } from "../../../src/base/log-json.ts";
 import { logLine } from "../../../workers/controller/log.ts";
 

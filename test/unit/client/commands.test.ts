@@ -1,8 +1,8 @@
 /** The output and the error messages of `quorate status`, `topic list`, `log` and `token`. */
 import { expect, test } from "vitest";
-import { logLines } from "../../../cli/command/log.ts";
-import { readStatus } from "../../../cli/command/status.ts";
-import { createToken, listTokens, revokeToken, rotateToken } from "../../../cli/command/token.ts";
+import { createToken, listTokens, revokeToken, rotateToken } from "../../../cli/access/token.ts";
+import { logLines } from "../../../cli/inspection/log.ts";
+import { readStatus } from "../../../cli/inspection/status.ts";
 import { listTopics } from "../../../cli/metadata/topic-commands.ts";
 import { explain } from "../../../host/output/explain.ts";
 import { LiveGateway } from "../gateway/live-gateway.ts";

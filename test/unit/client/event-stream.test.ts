@@ -1,7 +1,7 @@
 /** The parser for server-sent events. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { EventStreamParser, type ServerSentEvent } from "../../../src/client/calls/event-stream.ts";
+import { EventStreamParser, type ServerSentEvent } from "../../../client/calls/event-stream.ts";
 
 function parsed(chunks: Iterable<Uint8Array>): ServerSentEvent[] {
   const parser = new EventStreamParser();

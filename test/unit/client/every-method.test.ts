@@ -1,7 +1,7 @@
 /** Calls every method of the client against the gateway and complete controllers. */
 import { beforeAll, expect, test } from "vitest";
-import type { AclDeletion } from "../../../src/client/areas/acls.ts";
-import { ENDPOINTS } from "../../../src/client/generated/operations.ts";
+import type { AclDeletion } from "../../../client/areas/acls.ts";
+import { ENDPOINTS } from "../../../client/generated/operations.ts";
 import { RESTORE } from "../gateway/every-operation.ts";
 import { LiveGateway, WITH_AUTHORIZER, WITH_DELEGATION_TOKENS } from "../gateway/live-gateway.ts";
 import { type LiveClient, liveClient, operationOf } from "./live-client.ts";

@@ -3,7 +3,7 @@ import { Command } from "commander";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { urlOption } from "../../../cli/command/arguments.ts";
 import { addClientCommand } from "../../../cli/command/client-command.ts";
-import { QuorateClient, type QuorateClientOptions } from "../../../src/client/quorate-client.ts";
+import { QuorateClient, type QuorateClientOptions } from "../../../client/quorate-client.ts";
 import { failure, json, lost, silent, stream } from "./fake-gateway.ts";
 
 beforeEach(() => {

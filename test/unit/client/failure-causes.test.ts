@@ -1,7 +1,7 @@
 /** The causes of the failure detector in the words of `quorate log` and `quorate why`. */
 
 import { expect, test } from "vitest";
-import { brokerEventOf, failureReason } from "../../../src/client/sentences/causes.ts";
+import { brokerEventOf, failureReason } from "../../../client/sentences/causes.ts";
 
 const GONE =
   "it opened no new connection within the grace period, so its process had probably ended";

@@ -1,5 +1,5 @@
 /** A gateway with prepared responses, and a client that uses it. */
-import { QuorateClient, type QuorateClientOptions } from "../../../src/client/quorate-client.ts";
+import { QuorateClient, type QuorateClientOptions } from "../../../client/quorate-client.ts";
 
 export interface Seen {
   readonly method: string;

@@ -1,11 +1,11 @@
 /** The output of `quorate log`, `why`, `diff`, `status --at` and `status --watch` after the failure of a broker. */
 
 import { beforeAll, expect, test } from "vitest";
-import { diffLines, explainPartition } from "../../../cli/command/history.ts";
-import { logLines } from "../../../cli/command/log.ts";
 import { firstOffsetFrom, momentOf } from "../../../cli/command/moment.ts";
-import { readPastStatus } from "../../../cli/command/status.ts";
-import { statusScreens } from "../../../cli/command/status-watch.ts";
+import { diffLines, explainPartition } from "../../../cli/inspection/history.ts";
+import { logLines } from "../../../cli/inspection/log.ts";
+import { readPastStatus } from "../../../cli/inspection/status.ts";
+import { statusScreens } from "../../../cli/inspection/status-watch.ts";
 import { type Incident, incident } from "../gateway/history/incident.ts";
 
 let live: Incident;

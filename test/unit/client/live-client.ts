@@ -1,5 +1,5 @@
 /** A client of a gateway with complete controllers, which records its requests. */
-import { QuorateClient, type QuorateClientOptions } from "../../../src/client/quorate-client.ts";
+import { QuorateClient, type QuorateClientOptions } from "../../../client/quorate-client.ts";
 import { ROUTES } from "../../../workers/gateway/route-table.ts";
 import type { LiveGateway } from "../gateway/live-gateway.ts";
 

@@ -1,6 +1,6 @@
 /** The client's log feed and image with streams that end, fail or stall. Time is virtual. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { LogRecord } from "../../../src/client/generated/types.ts";
+import type { LogRecord } from "../../../client/generated/types.ts";
 import { FakeGateway, failure, lost, stream } from "./fake-gateway.ts";
 
 beforeEach(() => {

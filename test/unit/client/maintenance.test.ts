@@ -1,8 +1,8 @@
 /** The reservation of a broker, and the leaderships during its maintenance. */
 
 import { expect, test } from "vitest";
+import { explainLeader } from "../../../client/sentences/history.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
-import { explainLeader } from "../../../src/client/sentences/history.ts";
 import { RestartCluster } from "./restart-cluster.ts";
 
 const conflict = (text: string) => ({ errorCode: 40905, message: expect.stringContaining(text) });

@@ -1,14 +1,14 @@
 /** The client's generated sources and its retry policy. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { type OperationId, operationOf } from "../../../src/client/calls/operations.ts";
-import { ENDPOINTS } from "../../../src/client/generated/operations.ts";
+import { type OperationId, operationOf } from "../../../client/calls/operations.ts";
+import { ENDPOINTS } from "../../../client/generated/operations.ts";
 import { clientSource } from "../../../tools/client-source.ts";
 
 test.each(Object.entries(clientSource()))(
-  "src/client/generated/%s matches the OpenAPI document; otherwise run `npm run generate`",
+  "client/generated/%s matches the OpenAPI document; otherwise run `npm run generate`",
   (name, source) => {
-    const file = new URL(`../../../src/client/generated/${name}`, import.meta.url);
+    const file = new URL(`../../../client/generated/${name}`, import.meta.url);
     expect(readFileSync(file, "utf8")).toBe(source);
   },
 );

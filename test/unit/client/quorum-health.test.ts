@@ -1,10 +1,10 @@
 /** Faults of real controllers in `quorate status`, the list of members, the metrics and `/readyz`. */
 
 import { expect, test } from "vitest";
-import { readStatus } from "../../../cli/command/status.ts";
 import { collectFacts } from "../../../cli/doctor/collect-facts.ts";
 import { reportOf } from "../../../cli/doctor/report.ts";
-import { faultSentence, faultsOfMetrics } from "../../../src/client/sentences/faults.ts";
+import { readStatus } from "../../../cli/inspection/status.ts";
+import { faultSentence, faultsOfMetrics } from "../../../client/sentences/faults.ts";
 import { readProgress } from "../../../workers/gateway/backup/restore-cluster.ts";
 import { realTimers } from "../../../workers/gateway/http/timers.ts";
 import { fetchFrom } from "../controller/kafka/requests.ts";

@@ -1,6 +1,6 @@
 /** The types of log records. `npm run check` fails if a line marked as an error compiles. */
 import { expect, expectTypeOf, test } from "vitest";
-import { QuorateError } from "../../../src/client/quorate-client.ts";
+import { QuorateError } from "../../../client/quorate-client.ts";
 import { LiveGateway } from "../gateway/live-gateway.ts";
 import { liveClient } from "./live-client.ts";
 

@@ -2,7 +2,7 @@
 
 import { onTestFinished, vi } from "vitest";
 import { createProgram } from "../../../cli/program.ts";
-import type { QuorateClient } from "../../../src/client/quorate-client.ts";
+import type { QuorateClient } from "../../../client/quorate-client.ts";
 import { LiveGateway, WITH_AUTHORIZER } from "../gateway/live-gateway.ts";
 import { liveClient } from "./live-client.ts";
 

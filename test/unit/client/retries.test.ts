@@ -1,6 +1,6 @@
 /** The client's retries, timeouts and errors. Time is virtual. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { QuorateError } from "../../../src/client/http/quorate-error.ts";
+import { QuorateError } from "../../../client/http/quorate-error.ts";
 import { FakeGateway, failure, json, lost, nothing, silent } from "./fake-gateway.ts";
 
 beforeEach(() => {

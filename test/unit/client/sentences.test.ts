@@ -1,14 +1,10 @@
 /** The sentences for records, histories and differences, from the log of a cluster in which broker 101 has failed. */
 
 import { beforeAll, expect, test } from "vitest";
-import type { LogRecord, UntypedLogRecord } from "../../../src/client/quorate-client.ts";
-import { EventCollector } from "../../../src/client/sentences/events.ts";
-import {
-  explainChoice,
-  explainHistory,
-  explainLeader,
-} from "../../../src/client/sentences/history.ts";
-import { configText } from "../../../src/client/sentences/words.ts";
+import type { LogRecord, UntypedLogRecord } from "../../../client/quorate-client.ts";
+import { EventCollector } from "../../../client/sentences/events.ts";
+import { explainChoice, explainHistory, explainLeader } from "../../../client/sentences/history.ts";
+import { configText } from "../../../client/sentences/words.ts";
 import { type Incident, incident } from "../gateway/history/incident.ts";
 
 let live: Incident;

@@ -1,10 +1,10 @@
 /** `quorate voter` and its routes, with controllers that were formatted alone, in virtual time. */
 
 import { expect, test } from "vitest";
-import { readStatus } from "../../../cli/command/status.ts";
-import { VoterChanges } from "../../../cli/command/voter-changes.ts";
-import { listVoters } from "../../../cli/command/voter-state.ts";
-import { verifyQuorum } from "../../../cli/transfer/verify-command.ts";
+import { readStatus } from "../../../cli/inspection/status.ts";
+import { VoterChanges } from "../../../cli/quorum/voter-changes.ts";
+import { listVoters } from "../../../cli/quorum/voter-state.ts";
+import { verifyQuorum } from "../../../cli/restore/verify-command.ts";
 import { LiveGateway } from "../gateway/live-gateway.ts";
 import { quorumOf } from "./voter-quorum.ts";
 

@@ -1,13 +1,13 @@
 /** Changes of the voters and joining nodes in `quorate log`, `why voters` and `status --at`. */
 
 import { expect, test } from "vitest";
-import { explainVoters } from "../../../cli/command/history.ts";
-import { logLines } from "../../../cli/command/log.ts";
-import { readPastStatus } from "../../../cli/command/status.ts";
-import { BASE_PORT, ownFormat } from "../../../harness/controller/cluster-options.ts";
-import type { LogRecordType } from "../../../src/client/generated/types.ts";
-import type { KafkaQuorum, QuorateClient } from "../../../src/client/quorate-client.ts";
-import { joiningNodes } from "../../../src/client/sentences/voters.ts";
+import { explainVoters } from "../../../cli/inspection/history.ts";
+import { logLines } from "../../../cli/inspection/log.ts";
+import { readPastStatus } from "../../../cli/inspection/status.ts";
+import type { LogRecordType } from "../../../client/generated/types.ts";
+import type { KafkaQuorum, QuorateClient } from "../../../client/quorate-client.ts";
+import { joiningNodes } from "../../../client/sentences/voters.ts";
+import { BASE_PORT, ownFormat } from "../../harness/controller/cluster-options.ts";
 import { LiveGateway } from "../gateway/live-gateway.ts";
 import { liveClient } from "./live-client.ts";
 import { quorumOf } from "./voter-quorum.ts";

@@ -1,7 +1,7 @@
 /** A client and `quorate voter` on controllers that were formatted alone, in virtual time. */
 
-import { VoterChanges } from "../../../cli/command/voter-changes.ts";
-import { ownFormat } from "../../../harness/controller/cluster-options.ts";
+import { VoterChanges } from "../../../cli/quorum/voter-changes.ts";
+import { ownFormat } from "../../harness/controller/cluster-options.ts";
 import { LiveGateway } from "../gateway/live-gateway.ts";
 import { liveClient } from "./live-client.ts";
 

@@ -1,8 +1,8 @@
 /** A large request for each Kafka API, for a cluster of 100,000 leaderless topics in which only broker 4 is alive. */
 
-import type { LargeCluster } from "../../../harness/controller/large-cluster.ts";
 import type { ApiName, RequestInit } from "../../../src/protocol/apis.ts";
 import type { TopicState } from "../../../src/state/model/metadata-view.ts";
+import type { LargeCluster } from "../../harness/controller/large-cluster.ts";
 import { aclFilter } from "../state/acls/acls.ts";
 
 export const LIVE_BROKER = 4;

@@ -1,11 +1,11 @@
 /** Clusters of controllers in virtual time: formatting, brokers, topics, leadership and restarts. */
 
 import { beforeEach, expect, test } from "vitest";
-import { Cluster } from "../../../harness/controller/cluster.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { ApiReply } from "../../../src/controller/api/api.ts";
 import type { LogRecordJson } from "../../../src/controller/api/log-record.ts";
 import { decodeResponse } from "../../../src/protocol/request-frame.ts";
+import { Cluster } from "../../harness/controller/cluster.ts";
 import { creation, fetchFrom, heartbeat, joinBroker } from "./kafka/requests.ts";
 
 let cluster: Cluster;

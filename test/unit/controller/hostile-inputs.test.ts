@@ -5,7 +5,7 @@
 
 import { expect, test } from "vitest";
 import { ErrorCode, errorName } from "../../../src/base/error-code.ts";
-import { METADATA_TOPIC } from "../../../src/base/metadata-topic.ts";
+import { METADATA_TOPIC } from "../../../src/base/uuid.ts";
 import { DEFAULT_UNITS } from "../../../src/base/work-budget.ts";
 import { SIZE } from "../../../src/limits/limits.ts";
 import { APIS, type ApiName, type RequestInit } from "../../../src/protocol/apis.ts";

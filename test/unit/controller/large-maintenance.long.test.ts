@@ -1,10 +1,10 @@
 /** A restart of a broker that has a replica of each of 200,000 partitions keeps every event within the work budget. */
 
 import { expect, test } from "vitest";
-import { LargeCluster } from "../../../harness/controller/large-cluster.ts";
 import { DEFAULT_UNITS } from "../../../src/base/work-budget.ts";
 import type { SurveyRead } from "../../../src/controller/api/api.ts";
 import type { ReadResult } from "../../../src/controller/api/read-result.ts";
+import { LargeCluster } from "../../harness/controller/large-cluster.ts";
 import { ANONYMOUS } from "./mixed/stand-ins.ts";
 
 const PARTITIONS = 200_000;

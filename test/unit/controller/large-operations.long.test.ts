@@ -4,10 +4,10 @@
  */
 
 import { beforeEach, describe, expect, it } from "vitest";
-import { type Cost, LargeCluster } from "../../../harness/controller/large-cluster.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { MAX_RECORDS_PER_BATCH } from "../../../src/controller/active/record-batching.ts";
 import type { TopicState } from "../../../src/state/model/metadata-view.ts";
+import { type Cost, LargeCluster } from "../../harness/controller/large-cluster.ts";
 import { markedPartitions } from "../../support/marked-partitions.ts";
 
 /** A batch is stored in one row of at most 2 MB. */

@@ -4,10 +4,8 @@
  */
 
 import { expect } from "vitest";
-import type { Cluster } from "../../../harness/controller/cluster.ts";
-import type { Stream } from "../../../harness/controller/stream.ts";
 import { ErrorCode, errorName } from "../../../src/base/error-code.ts";
-import { Operation, PatternType } from "../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation, PatternType } from "../../../src/protocol/acl-vocabulary.ts";
 import {
   APIS,
   type ApiName,
@@ -15,8 +13,10 @@ import {
   type ResponseOf,
 } from "../../../src/protocol/apis.ts";
 import { encode } from "../../../src/protocol/codec.ts";
-import { defaultPrincipalData } from "../../../src/protocol/messages/connection/default-principal-data.ts";
+import { defaultPrincipalData } from "../../../src/protocol/messages/connection.ts";
 import { decodeResponse, encodeRequest } from "../../../src/protocol/request-frame.ts";
+import type { Cluster } from "../../harness/controller/cluster.ts";
+import type { Stream } from "../../harness/controller/stream.ts";
 import { acl } from "../state/acls/acls.ts";
 import { guardedCluster, HttpClient } from "./http/http-client.ts";
 import { enveloped, heartbeat, joinBroker } from "./kafka/requests.ts";
@@ -48,7 +48,7 @@ export class TenantCluster {
       acl({
         resourceName: "app",
         resourcePatternType: PatternType.PREFIXED,
-        operation: Operation.ALL,
+        operation: AclOperation.ALL,
       }),
     );
     this.#forwarding = this.connect(this.admin, "User:admin");

@@ -4,15 +4,15 @@
  */
 
 import { beforeAll, describe, expect, test } from "vitest";
-import { LargeCluster } from "../../../harness/controller/large-cluster.ts";
 import { DEFAULT_UNITS, WorkCost } from "../../../src/base/work-budget.ts";
 import type { TaskName } from "../../../src/controller/active/periodic-tasks.ts";
 import type { MetadataRead } from "../../../src/controller/api/api.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
 import { SERVED_APIS } from "../../../src/controller/kafka/served-apis.ts";
-import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
 import { oldestReadableOffset } from "../../../src/controller/reads/view-at-offset.ts";
 import type { ApiName } from "../../../src/protocol/apis.ts";
 import { filterOf } from "../../../src/state/acls/acl-filter.ts";
+import { LargeCluster } from "../../harness/controller/large-cluster.ts";
 import { markedPartitions } from "../../support/marked-partitions.ts";
 import { aclFilter } from "../state/acls/acls.ts";
 import { aclsOf, LIVE_BROKER, REQUESTS } from "./budgeted-requests.ts";

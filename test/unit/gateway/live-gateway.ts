@@ -1,9 +1,7 @@
 /** The gateway with complete controllers in virtual time. */
 
-import { Cluster } from "../../../harness/controller/cluster.ts";
-import type { ClusterOptions } from "../../../harness/controller/cluster-options.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
-import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
 import { isBatchedRead, lacksOffset } from "../../../workers/bindings/batched-reads.ts";
 import { createApp } from "../../../workers/gateway/app.ts";
 import {
@@ -14,6 +12,8 @@ import {
 import { withSecret } from "../../../workers/gateway/auth/bearer.ts";
 import type { ControllerDirectory } from "../../../workers/gateway/quorum/controller-directory.ts";
 import { decodeCall, encodeCall } from "../../../workers/transport/gateway-codec.ts";
+import { Cluster } from "../../harness/controller/cluster.ts";
+import type { ClusterOptions } from "../../harness/controller/cluster-options.ts";
 import { VirtualTimers } from "./http/virtual-timers.ts";
 
 export interface Answer {

@@ -2,7 +2,7 @@
 
 import { APIS } from "../../../src/protocol/apis.ts";
 import { CONTROL_RECORDS } from "../../../src/protocol/control-record.ts";
-import { defaultPrincipalData } from "../../../src/protocol/messages/connection/default-principal-data.ts";
+import { defaultPrincipalData } from "../../../src/protocol/messages/connection.ts";
 import { RECORDS } from "../../../src/protocol/metadata-record.ts";
 import type { Schema } from "../../../src/protocol/schema/schema.ts";
 import { requestHeader, responseHeader } from "./header-schemas.ts";

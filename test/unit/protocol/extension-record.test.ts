@@ -10,7 +10,7 @@ import {
   encodeExtensionRecord,
 } from "../../../src/protocol/extension-record.ts";
 import { decodeRecord, encodeRecord } from "../../../src/protocol/metadata-record.ts";
-import { noOpRecord } from "../../../src/protocol/records/transactions/no-op-record.ts";
+import { noOpRecord } from "../../../src/protocol/records/transactions.ts";
 import { OWN_RECORDS_OF_EACH_TYPE as EACH } from "../../support/own-records.ts";
 
 const BY_NAME = EACH.map((record) => [record.type, record] as const);

@@ -1,9 +1,9 @@
 /** No request uses up the epochs of a quorum. */
 
 import { expect, test } from "vitest";
-import { Cluster } from "../../../harness/controller/cluster.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
-import { METADATA_TOPIC } from "../../../src/base/metadata-topic.ts";
+import { METADATA_TOPIC } from "../../../src/base/uuid.ts";
+import { Cluster } from "../../harness/controller/cluster.ts";
 
 function send(
   cluster: Cluster,

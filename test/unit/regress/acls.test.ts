@@ -1,17 +1,17 @@
 /** ACLs: which entries apply to a request, and which records they result in. */
 
 import { beforeEach, expect, test } from "vitest";
-import { Cluster } from "../../../harness/controller/cluster.ts";
-import type { Stream } from "../../../harness/controller/stream.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { Uuid } from "../../../src/base/uuid.ts";
-import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
 import {
-  Operation,
+  AclOperation,
   PatternType,
   Permission,
   ResourceType,
 } from "../../../src/protocol/acl-vocabulary.ts";
+import { Cluster } from "../../harness/controller/cluster.ts";
+import type { Stream } from "../../harness/controller/stream.ts";
 import { acl, aclFilter, type Creation, stateWithAcls } from "../state/acls/acls.ts";
 import { uuid } from "../state/cluster-state.ts";
 import { decideDeleteAcls } from "../state/decisions.ts";
@@ -40,7 +40,7 @@ function begin(properties: Readonly<Record<string, string>>): void {
 
 /** An ACL for topics. By default it allows the caller to alter them. */
 function rule(changes: Partial<Creation>): Creation {
-  return acl({ principal: CALLER, operation: Operation.ALTER, ...changes });
+  return acl({ principal: CALLER, operation: AclOperation.ALTER, ...changes });
 }
 
 function allow(...creations: readonly Creation[]): void {
@@ -83,9 +83,9 @@ test("KAFKA-14265: ACLs of a short prefix and of a longer prefix both count", ()
 });
 
 test("KAFKA-13697: an ACL for the operation ALL allows or denies every operation", () => {
-  allow(rule({ operation: Operation.ALL }));
+  allow(rule({ operation: AclOperation.ALL }));
   expect(mayAlter("orders")).toBe(true);
-  allow(rule({ operation: Operation.ALL, permissionType: Permission.DENY }));
+  allow(rule({ operation: AclOperation.ALL, permissionType: Permission.DENY }));
   expect(mayAlter("orders")).toBe(false);
 });
 

@@ -1,12 +1,12 @@
 /** Brokers: registration, session timeout, shutdown and restart, also during a controller failover. */
 
 import { beforeEach, expect, test } from "vitest";
-import { Cluster } from "../../../harness/controller/cluster.ts";
-import type { Stream } from "../../../harness/controller/stream.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { RequestInit } from "../../../src/protocol/apis.ts";
 import { readBatches } from "../../../src/protocol/record-batch.ts";
 import type { PartitionState } from "../../../src/state/model/metadata-view.ts";
+import { Cluster } from "../../harness/controller/cluster.ts";
+import type { Stream } from "../../harness/controller/stream.ts";
 import { creation, heartbeat, joinBroker, registration } from "../controller/kafka/requests.ts";
 
 const SESSION_MS = 9000;

@@ -1,9 +1,9 @@
 /** Controller failover: the state of a new active controller, and what the previous one must discard. */
 
 import { beforeEach, expect, test } from "vitest";
-import { Cluster } from "../../../harness/controller/cluster.ts";
-import type { Stream } from "../../../harness/controller/stream.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
+import { Cluster } from "../../harness/controller/cluster.ts";
+import type { Stream } from "../../harness/controller/stream.ts";
 import { clusterWithBroker, creation, joinBroker } from "../controller/kafka/requests.ts";
 import { Cluster as RaftCluster } from "../raft/cluster.ts";
 

@@ -1,15 +1,15 @@
 /** Bugs that the simulator has found, each as a short scenario. */
 
 import { expect, test } from "vitest";
-import { Cluster } from "../../../harness/controller/cluster.ts";
-import { LargeCluster } from "../../../harness/controller/large-cluster.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { ApiReply } from "../../../src/controller/api/api.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
 import { type OpenNode, QuorumNode } from "../../../src/controller/controller-node.ts";
 import type { NodeEvent } from "../../../src/controller/node-event.ts";
-import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
-import { Operation } from "../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../../src/protocol/acl-vocabulary.ts";
 import { readBatch } from "../../../src/protocol/record-batch.ts";
+import { Cluster } from "../../harness/controller/cluster.ts";
+import { LargeCluster } from "../../harness/controller/large-cluster.ts";
 import { Disk, StaleInstance } from "../../sim/storage/disk.ts";
 import { ownedStores } from "../../sim/storage/owned-stores.ts";
 import { creation, heartbeat, joinBroker } from "../controller/kafka/requests.ts";
@@ -149,7 +149,7 @@ test("a new leader applies the revocation of a permission before it is known to 
   const cluster = new Cluster({ seed: 10, properties });
   cluster.format();
   const before = cluster.leader();
-  const right = acl({ principal: "User:ANONYMOUS", operation: Operation.ALTER });
+  const right = acl({ principal: "User:ANONYMOUS", operation: AclOperation.ALTER });
   cluster.callAsPeer(before, "createAcls", { creations: [right] });
   // All controllers know that the ACL is committed, so that only the revocation may be unknown.
   cluster.run(1000);

@@ -1,7 +1,6 @@
 /** Cluster ids, voter ids and directory ids: requests with a wrong one must not change anything. */
 
 import { expect, test } from "vitest";
-import { Cluster } from "../../../harness/controller/cluster.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { Prng } from "../../../src/base/prng.ts";
 import type { RequestInit } from "../../../src/protocol/apis.ts";
@@ -9,6 +8,7 @@ import type { RaftApi } from "../../../src/raft/raft-outbox.ts";
 import { Replica } from "../../../src/raft/replica.ts";
 import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
 import { DEFAULT_TIMING } from "../../../src/raft/timeouts/timing.ts";
+import { Cluster } from "../../harness/controller/cluster.ts";
 import { MemoryElectionStore } from "../../support/memory-election-store.ts";
 import { MemoryLog } from "../../support/memory-log.ts";
 import { MemorySnapshotStore } from "../../support/memory-snapshot-store.ts";

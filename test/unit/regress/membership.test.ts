@@ -1,9 +1,9 @@
 /** Changes of the voters, and the upgrade of a static quorum. */
 
 import { expect, test } from "vitest";
-import { Cluster } from "../../../harness/controller/cluster.ts";
-import { BASE_PORT, ownFormat } from "../../../harness/controller/cluster-options.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
+import { Cluster } from "../../harness/controller/cluster.ts";
+import { BASE_PORT, ownFormat } from "../../harness/controller/cluster-options.ts";
 import { registration } from "../controller/kafka/requests.ts";
 import { add, followers, quorumOf, remove, votersAt } from "../controller/quorum/voter-cluster.ts";
 import {

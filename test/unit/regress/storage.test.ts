@@ -1,7 +1,6 @@
 /** Storage: responses wait for the write, writes are atomic, and damaged data is detected. */
 
 import { expect, test } from "vitest";
-import { Cluster } from "../../../harness/controller/cluster.ts";
 import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import type { Row, Sql, SqlValue } from "../../../src/base/sql.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
@@ -12,6 +11,7 @@ import { sqlStores } from "../../../src/controller/node-stores.ts";
 import { readBatch } from "../../../src/protocol/record-batch.ts";
 import { SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
 import { SqlLog } from "../../../src/raft/storage/sql-log.ts";
+import { Cluster } from "../../harness/controller/cluster.ts";
 import { storeState } from "../../support/store-state.ts";
 import { creation, joinBroker, registration } from "../controller/kafka/requests.ts";
 import { dataBatch } from "../raft/lone-replica.ts";

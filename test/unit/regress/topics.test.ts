@@ -1,13 +1,13 @@
 /** Topics: validation of requests, validateOnly, and deletion. */
 
 import { beforeEach, expect, test } from "vitest";
-import type { Cluster } from "../../../harness/controller/cluster.ts";
-import type { Stream } from "../../../harness/controller/stream.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { WorkBudget } from "../../../src/base/work-budget.ts";
 import type { RequestInit } from "../../../src/protocol/apis.ts";
 import { FIRST_PARTITION } from "../../../src/state/model/metadata-view.ts";
 import { leaderlessStep } from "../../../src/state/partitions/leaderless-elections.ts";
+import type { Cluster } from "../../harness/controller/cluster.ts";
+import type { Stream } from "../../harness/controller/stream.ts";
 import { clusterWithBroker, creation } from "../controller/kafka/requests.ts";
 import { addTopic, clusterState, uuid } from "../state/cluster-state.ts";
 import { decideDeleteTopics } from "../state/decisions.ts";

@@ -1,10 +1,8 @@
 /** The messages on a controller listener that only controllers send. */
 
 import { expect, onTestFinished, test, vi } from "vitest";
-import { Cluster } from "../../../harness/controller/cluster.ts";
-import type { Stream } from "../../../harness/controller/stream.ts";
 import { ZERO_UUID } from "../../../src/base/uuid.ts";
-import { STANDARD_AUTHORIZER } from "../../../src/controller/quorum/controller-config.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
 import { APIS } from "../../../src/protocol/apis.ts";
 import { encodeConfirmLeaderRequest } from "../../../src/protocol/confirm-leader.ts";
 import {
@@ -25,6 +23,8 @@ import {
   encodeCall,
   encodeReply,
 } from "../../../workers/transport/gateway-codec.ts";
+import { Cluster } from "../../harness/controller/cluster.ts";
+import type { Stream } from "../../harness/controller/stream.ts";
 import { listenerOf } from "./network.ts";
 
 const HEADER = { correlationId: 0, clientId: "test" };

@@ -1,10 +1,10 @@
 /** No value in a message of another controller causes an exception in the node, which would abort its object. */
 
 import { expect, test } from "vitest";
-import type { Cluster } from "../../../harness/controller/cluster.ts";
 import type { ApiRequest } from "../../../src/controller/api/api.ts";
 import { withSecret } from "../../../workers/gateway/auth/bearer.ts";
 import { decodeCall, encodeCall } from "../../../workers/transport/gateway-codec.ts";
+import type { Cluster } from "../../harness/controller/cluster.ts";
 import { EXAMPLES } from "../gateway/every-operation.ts";
 import { withValue } from "../gateway/http/hostile-values.ts";
 import { LiveGateway, WITH_DELEGATION_TOKENS } from "../gateway/live-gateway.ts";

@@ -4,7 +4,6 @@ import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { onTestFinished, vi } from "vitest";
-import { Cluster } from "../../../harness/controller/cluster.ts";
 import { startDialer } from "../../../host/network/dialer/dialer.ts";
 import { startKafkaFront } from "../../../host/network/front/kafka-front.ts";
 import { readBytes, readHeader } from "../../../host/network/front/read-header.ts";
@@ -15,6 +14,7 @@ import { withLengthPrefix } from "../../../src/protocol/frame-splitter.ts";
 import type { Dialer } from "../../../workers/bindings/dial.ts";
 import type { ConnectionHeader } from "../../../workers/bindings/stream-header.ts";
 import { KafkaTransport } from "../../../workers/transport/kafka-transport.ts";
+import { Cluster } from "../../harness/controller/cluster.ts";
 import { testFolder } from "../../support/command.ts";
 
 export type Properties = Readonly<Record<string, string>>;

@@ -1,8 +1,8 @@
 /** The timeouts and fixed waits of Raft, with round trips of 80 ms between the controllers. */
 
 import { expect, test } from "vitest";
-import { Cluster } from "../../../harness/controller/cluster.ts";
 import type { ApiRequest } from "../../../src/controller/api/api.ts";
+import { Cluster } from "../../harness/controller/cluster.ts";
 
 const ROUND_TRIP_MS = 80;
 

@@ -1,7 +1,7 @@
 // The table of open Kafka connections and its limits.
 
 import { expect, test } from "vitest";
-import { controllerConfig } from "../../../src/controller/quorum/controller-config.ts";
+import { controllerConfig } from "../../../src/controller/config/controller-config.ts";
 import { ConnectionLimit, ConnectionRank } from "../../../src/limits/connection-limit.ts";
 import { CONNECTIONS } from "../../../src/limits/limits.ts";
 import { MAX_BYTES_PER_EVENT, MIN_PART_BYTES } from "../../../src/raft/fetch-response.ts";

@@ -5,7 +5,7 @@ import type { ControllerEndpoint } from "../../../src/controller/api/controller-
 import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
 import type { QuorumDescription } from "../../../src/controller/api/read-result.ts";
 import { joiningDocument } from "../../../src/controller/quorum/hosted-quorum.ts";
-import { CLUSTER_NAME, Operation, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation, CLUSTER_NAME, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import type { LifecycleReply } from "../../bindings/lifecycle.ts";
 import { MAX_CONTROLLERS } from "../../bindings/placement.ts";
 import { badRequest, HttpError, unavailable } from "../http/kafka-error.ts";
@@ -45,7 +45,7 @@ export class HostedVoters {
     const { host } = client.directory;
     if (host === undefined) return null;
     await client.authenticate({
-      operation: Operation.ALTER,
+      operation: AclOperation.ALTER,
       resourceType: ResourceType.CLUSTER,
       resourceName: CLUSTER_NAME,
     });

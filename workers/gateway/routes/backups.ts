@@ -2,7 +2,7 @@
 
 import * as v from "valibot";
 import { tokenText } from "../../../src/controller/api/access-token-text.ts";
-import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/quorum/administrator.ts";
+import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/config/administrator.ts";
 import { MAX_SOURCE_EPOCH } from "../../../src/controller/restore/takeover.ts";
 import { firstAccessToken, firstTokenSecret } from "../auth/bootstrap.ts";
 import { MAX_END_OFFSET } from "../backup/backup-header.ts";

@@ -3,8 +3,8 @@
 import * as v from "valibot";
 import { tokenText } from "../../../src/controller/api/access-token-text.ts";
 import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
-import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/quorum/administrator.ts";
-import { CLUSTER_NAME, Operation, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
+import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/config/administrator.ts";
+import { AclOperation, CLUSTER_NAME, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import { bootstrapTokenError, firstAccessToken, firstTokenSecret } from "../auth/bootstrap.ts";
 import { clusterNameOf } from "../http/base-path.ts";
 import { badRequest, HttpError } from "../http/kafka-error.ts";
@@ -36,7 +36,7 @@ export async function authorizeCreation(quorumClient: QuorumClient): Promise<voi
   if (quorumClient.request.hasBootstrapToken || !quorumClient.access.isRequired) return;
   try {
     await quorumClient.authenticate({
-      operation: Operation.ALTER,
+      operation: AclOperation.ALTER,
       resourceType: ResourceType.CLUSTER,
       resourceName: CLUSTER_NAME,
     });

@@ -2,7 +2,7 @@
 
 import * as v from "valibot";
 import type { Consistency, Page } from "../../../src/controller/api/api.ts";
-import { Operation } from "../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../../src/protocol/acl-vocabulary.ts";
 import { badRequest, kafkaError } from "../http/kafka-error.ts";
 import { booleanText, integerText, text } from "./input.ts";
 
@@ -50,7 +50,7 @@ export function operationsJson(
   { include_authorized_operations: isWanted }: { readonly include_authorized_operations: boolean },
 ) {
   if (!isWanted) return {};
-  const names = Object.entries(Operation).filter(([, number]) => (bits & (1 << number)) !== 0);
+  const names = Object.entries(AclOperation).filter(([, number]) => (bits & (1 << number)) !== 0);
   return { authorized_operations: names.map(([name]) => name) };
 }
 

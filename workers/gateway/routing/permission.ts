@@ -1,6 +1,6 @@
 /** Converts the permission of a route to the numbers that controllers use. */
 
-import { CLUSTER_NAME, Operation, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation, CLUSTER_NAME, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import type { AuthorizedAction } from "../../../src/state/acls/authorizer.ts";
 import type { RoutePermission } from "./route.ts";
 
@@ -12,7 +12,7 @@ export function requiredAction(
   if (resource === "each") return null;
   const resourceName = resource === "cluster" ? CLUSTER_NAME : String(named[resource.name]);
   return {
-    operation: Operation[operation],
+    operation: AclOperation[operation],
     resourceType: ResourceType[resourceType],
     resourceName,
   };

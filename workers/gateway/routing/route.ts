@@ -4,7 +4,7 @@
  */
 
 import * as v from "valibot";
-import type { Operation, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
+import type { AclOperation, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import type { ErrorStatus } from "../http/kafka-error.ts";
 import { IDEMPOTENCY_KEY } from "../quorum/idempotency.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
@@ -16,7 +16,7 @@ export type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
 
 /** The permission that a route requires, in the terms of Kafka's ACLs. */
 export interface RoutePermission {
-  readonly operation: keyof typeof Operation;
+  readonly operation: keyof typeof AclOperation;
   readonly resourceType: keyof typeof ResourceType;
   /**
    * The parameter that names the resource; "cluster" for the cluster; "each" when the request or response has several

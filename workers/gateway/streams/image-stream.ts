@@ -2,8 +2,8 @@
 
 import type { ImageItem, ReadResult } from "../../../src/controller/api/read-result.ts";
 import {
+  AclOperation,
   nameOf,
-  Operation,
   PatternType,
   Permission,
   ResourceType,
@@ -147,7 +147,7 @@ function clientJson(item: ClientItem): object {
         pattern_type: nameOf(PatternType, item.acl.patternType),
         principal: item.acl.principal,
         host: item.acl.host,
-        operation: nameOf(Operation, item.acl.operation),
+        operation: nameOf(AclOperation, item.acl.operation),
         permission: nameOf(Permission, item.acl.permissionType),
       };
     case "producer-ids":

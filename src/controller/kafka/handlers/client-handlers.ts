@@ -1,7 +1,7 @@
 /** Handlers for client quotas, SCRAM credentials and delegation tokens. */
 
 import { ErrorCode } from "../../../base/error-code.ts";
-import { Operation } from "../../../protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../../protocol/acl-vocabulary.ts";
 import { decideAlterUserScramCredentials } from "../../../state/credentials/decide-alter-user-scram-credentials.ts";
 import { decideCreateDelegationToken } from "../../../state/credentials/decide-create-delegation-token.ts";
 import {
@@ -14,8 +14,8 @@ import type { TokenContext } from "../../../state/credentials/token-rules.ts";
 import { decideAlterClientQuotas } from "../../../state/quotas/decide-alter-client-quotas.ts";
 import { onCluster } from "../../authorization/authorization.ts";
 import { voterCredentialRefusal } from "../../authorization/voter-rights.ts";
+import type { Settings } from "../../config/settings.ts";
 import type { QuorumClock } from "../../health/quorum-clock.ts";
-import type { Settings } from "../../quorum/settings.ts";
 import {
   type Handlers,
   LINEARIZABLE,
@@ -37,7 +37,7 @@ export const CLIENT_HANDLERS = {
     LINEARIZABLE,
   ),
   describeUserScramCredentials: localRead((view, request, { caller }) => {
-    if (caller.authorize(onCluster(Operation.DESCRIBE)))
+    if (caller.authorize(onCluster(AclOperation.DESCRIBE)))
       return describeUserScramCredentials(request, view);
     return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage: null };
   }),

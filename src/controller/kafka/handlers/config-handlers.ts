@@ -2,7 +2,7 @@
 
 import { assert } from "../../../base/assert.ts";
 import type { Steps } from "../../../base/steps.ts";
-import { Operation } from "../../../protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../../protocol/acl-vocabulary.ts";
 import type { RequestOf } from "../../../protocol/apis.ts";
 import {
   BROKER_LOGGER,
@@ -81,7 +81,7 @@ function alteration<N extends AlterApi>(
     // A permission can be granted between two steps, but this path cannot write.
     const denying: ConfigPermissions = {
       authorize: (action) =>
-        caller.authorize(action) && action.operation !== Operation.ALTER_CONFIGS,
+        caller.authorize(action) && action.operation !== AclOperation.ALTER_CONFIGS,
     };
     const view = parts.metadata.committedView();
     const deciding = decide(request, view, { ...contextOf(context), permissions: denying });

@@ -2,16 +2,54 @@
 
 import { ErrorCode } from "../../../base/error-code.ts";
 import { Refusal } from "../../../base/refusal.ts";
+import type { Steps } from "../../../base/steps.ts";
+import type { Decision } from "../../../state/model/decision.ts";
+import { principalParts } from "../../../state/model/principal.ts";
+import {
+  type MutationQuota,
+  type TopicDecision,
+  UNLIMITED,
+} from "../../../state/quotas/mutation-quota.ts";
 import { decideCreatePartitions } from "../../../state/topics/decide-create-partitions.ts";
 import { decideCreateTopics } from "../../../state/topics/decide-create-topics.ts";
 import { decideDeleteTopics } from "../../../state/topics/decide-delete-topics.ts";
 import type { DecisionScope } from "../../active/decision-scope.ts";
+import { isExemptFromQuotas } from "../../authorization/caller.ts";
 import {
   callerTopicPermissions,
   isTopicHidden,
 } from "../../authorization/caller-topic-permissions.ts";
-import { type Handlers, LINEARIZABLE, mutation } from "./handler.ts";
-import { withMutationQuota } from "./mutation-throttle.ts";
+import { type Handlers, LINEARIZABLE, mutation, type RequestContext } from "./handler.ts";
+
+/**
+ * Decides within the mutation quota of the caller. From version `strictSince`, a topic that exceeds the quota is refused
+ * with THROTTLING_QUOTA_EXCEEDED. Older clients do not know that error: they only get a throttle time.
+ */
+export function* withMutationQuota<R extends object>(
+  scope: DecisionScope,
+  context: RequestContext,
+  strictSince: number,
+  decide: (quota: MutationQuota) => Steps<TopicDecision<R>>,
+): Steps<Decision<R & { readonly throttleTimeMs?: number }>> {
+  const quota = quotaOf(scope, context, context.version >= strictSince);
+  const decision = yield* decide(quota);
+  if (decision.quotaUsage === undefined) return decision;
+  scope.mutationQuotas.charge(quota, decision.quotaUsage);
+  const { throttleTimeMs } = decision.quotaUsage;
+  if (throttleTimeMs === 0) return decision;
+  return { ...decision, response: { ...decision.response, throttleTimeMs } };
+}
+
+function quotaOf(
+  { mutationQuotas, metadata }: DecisionScope,
+  { caller, nowMs }: RequestContext,
+  strict: boolean,
+): MutationQuota {
+  if (isExemptFromQuotas(caller)) return UNLIMITED;
+  const clientId = caller.kind === "connection" ? caller.clientId : "";
+  const client = { user: principalParts(caller.principal).name, clientId };
+  return mutationQuotas.of(client, metadata.committedView(), { strict, nowMs });
+}
 
 /** The first versions whose clients know THROTTLING_QUOTA_EXCEEDED. */
 const STRICT_SINCE = { createTopics: 6, deleteTopics: 5, createPartitions: 3 } as const;

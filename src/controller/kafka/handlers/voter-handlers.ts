@@ -11,11 +11,11 @@ import { errorFields, responseOnly } from "../../../state/model/decision.ts";
 import type { ActiveController } from "../../active/active-controller.ts";
 import { voterChangeRefusal } from "../../authorization/voter-rights.ts";
 import { completedChange, confirmVoters, plannedVoters } from "../../membership/voter-changes.ts";
-import { clipped } from "../../quorum/event-lines.ts";
 import { isHosted } from "../../quorum/hosted-quorum.ts";
 import { leaderEndpointOn } from "../../quorum/leader-endpoint.ts";
 import { refuseAsNotController } from "../../quorum/not-controller.ts";
 import type { Responder } from "../../quorum/responder.ts";
+import { clipped } from "../../reporting/event-lines.ts";
 import { causeOf, type HandlerParts, type Handlers, type RequestContext } from "./handler.ts";
 
 interface ChangeRequest {

@@ -7,7 +7,7 @@ import { ErrorCode } from "../../../base/error-code.ts";
 import type { Steps } from "../../../base/steps.ts";
 import { type WorkBudget, WorkCost } from "../../../base/work-budget.ts";
 import { WORK } from "../../../limits/limits.ts";
-import type { LocalMetadata } from "../../quorum/local-metadata.ts";
+import type { LocalMetadata } from "../../metadata/local-metadata.ts";
 import type { Turn } from "../../requests/request.ts";
 
 const TOO_MUCH_WORK = "The request needs too much work. Divide the request.";

@@ -1,6 +1,6 @@
 /** Reads the committed log over HTTP. */
 
-import type { Quorate } from "../../../../harness/quorate.ts";
+import type { Quorate } from "../../../harness/quorate.ts";
 import { retry } from "../driver/run.ts";
 
 const PAGE = 10_000;

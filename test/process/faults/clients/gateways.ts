@@ -1,8 +1,8 @@
 /** The choice of a gateway and the failures of connections, for HTTP clients and subscribers. */
 
-import { waitUntil } from "../../../../harness/kafka/deadline.ts";
-import type { Quorate } from "../../../../harness/quorate.ts";
 import type { Prng } from "../../../../src/base/prng.ts";
+import { waitUntil } from "../../../harness/kafka/deadline.ts";
+import type { Quorate } from "../../../harness/quorate.ts";
 import type { AttemptEnd } from "../checks/exchanges.ts";
 
 const RESTART_TIMEOUT_MS = 60_000;

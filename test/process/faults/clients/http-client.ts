@@ -1,7 +1,7 @@
 /** An HTTP client that records each attempt of its requests. */
 
-import { waitMs } from "../../../../harness/wait.ts";
 import type { Prng } from "../../../../src/base/prng.ts";
+import { waitMs } from "../../../harness/wait.ts";
 import {
   type Answer,
   type Attempt,

@@ -1,9 +1,9 @@
 /** Sends operations on topics over the Kafka protocol, directly to the controller that claims to lead. */
 
-import { type KafkaSide, leaderOf } from "../../../../harness/side/kafka-side.ts";
 import { KafkaClient } from "../../../../host/local/demo/kafka-client.ts";
 import { ErrorCode, errorName } from "../../../../src/base/error-code.ts";
 import { realTimers, withDeadline } from "../../../../workers/gateway/http/timers.ts";
+import { type KafkaSide, leaderOf } from "../../../harness/side/kafka-side.ts";
 import type { TopicInput, TopicOutput } from "../../../sim/linear/topic-model.ts";
 import type { Outcome } from "../checks/history.ts";
 

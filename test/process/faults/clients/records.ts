@@ -1,7 +1,7 @@
 /** The requests and outcomes of all clients of a run, and the checks that every workload with topic clients has. */
 
-import type { Quorate } from "../../../../harness/quorate.ts";
-import { REPLICATION_FACTOR } from "../../../../harness/side/cluster.ts";
+import type { Quorate } from "../../../harness/quorate.ts";
+import { REPLICATION_FACTOR } from "../../../harness/side/cluster.ts";
 import type { Exchange } from "../checks/exchanges.ts";
 import { History } from "../checks/history.ts";
 import type { Change } from "../checks/log-effects.ts";

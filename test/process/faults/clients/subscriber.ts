@@ -3,10 +3,10 @@
  * subscribers also end streams themselves.
  */
 
-import type { Quorate } from "../../../../harness/quorate.ts";
-import { waitMs } from "../../../../harness/wait.ts";
+import { EventStreamParser } from "../../../../client/calls/event-stream.ts";
 import type { Prng } from "../../../../src/base/prng.ts";
-import { EventStreamParser } from "../../../../src/client/calls/event-stream.ts";
+import type { Quorate } from "../../../harness/quorate.ts";
+import { waitMs } from "../../../harness/wait.ts";
 import type { Attempt, AttemptEnd } from "../checks/exchanges.ts";
 import { type Bodies, SeenEvents } from "../checks/seen-events.ts";
 import type { Run } from "../driver/run.ts";

@@ -1,7 +1,7 @@
 /** The subscribers of the log: most read all of it, the others use filters. */
 
-import { waitUntil } from "../../../../harness/kafka/deadline.ts";
-import { waitMs } from "../../../../harness/wait.ts";
+import { waitUntil } from "../../../harness/kafka/deadline.ts";
+import { waitMs } from "../../../harness/wait.ts";
 import { aboutTopic, feedViolation, ofTypes } from "../checks/feed-check.ts";
 import { type LogRecord, readLog } from "../checks/log-record.ts";
 import type { Bodies } from "../checks/seen-events.ts";

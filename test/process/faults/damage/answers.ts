@@ -1,6 +1,6 @@
 /** Reads of the history at one gateway, which its own controller answers if it can. Every controller must give the same answers. */
 
-import type { Quorate } from "../../../../harness/quorate.ts";
+import type { Quorate } from "../../../harness/quorate.ts";
 import { urlOf } from "../clients/gateways.ts";
 
 const READ_TIMEOUT_MS = 60_000;

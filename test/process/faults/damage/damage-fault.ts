@@ -1,9 +1,9 @@
 /** One flipped bit at one controller: injects it, makes it matter, waits for the repair, and classifies the outcome. */
 
-import type { ControllerProcess } from "../../../../harness/controller-process.ts";
-import { waitMs, withTimeout } from "../../../../harness/wait.ts";
 import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { quarantine } from "../../../../host/storage/databases/quarantine.ts";
+import type { ControllerProcess } from "../../../harness/controller-process.ts";
+import { waitMs, withTimeout } from "../../../harness/wait.ts";
 import type { FaultContext } from "../driver/faults.ts";
 import { committedOffset, type Run, retry } from "../driver/run.ts";
 import { type Answers, readAnswers, wrongAnswers } from "./answers.ts";

@@ -1,6 +1,6 @@
 /** Asks the quorum whether it has healed. */
 
-import type { Quorate } from "../../../../harness/quorate.ts";
+import type { Quorate } from "../../../harness/quorate.ts";
 import { committedOffset } from "../driver/run.ts";
 
 interface Member {

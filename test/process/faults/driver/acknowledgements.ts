@@ -1,6 +1,6 @@
 /** Counts acknowledged writes, so that faults can wait until clients make progress. */
 
-import { withTimeout } from "../../../../harness/wait.ts";
+import { withTimeout } from "../../../harness/wait.ts";
 
 /** Only ends a run that hangs. */
 const PROGRESS_TIMEOUT_MS = 60_000;

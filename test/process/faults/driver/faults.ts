@@ -1,8 +1,8 @@
 /** The faults of controller processes. Each one ends with all processes running. */
 
-import type { ControllerProcess } from "../../../../harness/controller-process.ts";
-import { waitMs } from "../../../../harness/wait.ts";
 import type { Prng } from "../../../../src/base/prng.ts";
+import type { ControllerProcess } from "../../../harness/controller-process.ts";
+import { waitMs } from "../../../harness/wait.ts";
 import type { Signals } from "./signals.ts";
 
 const SHORTEST_STOP_MS = 50;

@@ -1,7 +1,7 @@
 /** Chooses faults and their victims, and injects one fault at a time. */
 
-import type { ControllerProcess } from "../../../../harness/controller-process.ts";
 import type { Prng } from "../../../../src/base/prng.ts";
+import type { ControllerProcess } from "../../../harness/controller-process.ts";
 import type { Fault, FaultContext } from "./faults.ts";
 import type { Run } from "./run.ts";
 

@@ -1,7 +1,7 @@
 /** Runs a workload on real processes: starts the cluster and the clients, injects faults, and checks the result. */
 
 import { tmpdir } from "node:os";
-import { waitMs } from "../../../../harness/wait.ts";
+import { waitMs } from "../../../harness/wait.ts";
 import { Evidence } from "./evidence.ts";
 import type { Fault } from "./faults.ts";
 import { Nemesis } from "./nemesis.ts";

@@ -1,11 +1,11 @@
 /** The parts of a run that workloads and faults share: the cluster, the clients and the findings. */
 
-import type { ControllerProcess } from "../../../../harness/controller-process.ts";
-import { Quorate, type QuorateOptions } from "../../../../harness/quorate.ts";
-import { Cluster } from "../../../../harness/side/cluster.ts";
-import { quorateSide } from "../../../../harness/side/quorate-side.ts";
-import { waitMs } from "../../../../harness/wait.ts";
 import { Prng } from "../../../../src/base/prng.ts";
+import type { ControllerProcess } from "../../../harness/controller-process.ts";
+import { Quorate, type QuorateOptions } from "../../../harness/quorate.ts";
+import { Cluster } from "../../../harness/side/cluster.ts";
+import { quorateSide } from "../../../harness/side/quorate-side.ts";
+import { waitMs } from "../../../harness/wait.ts";
 import { Acknowledgements } from "./acknowledgements.ts";
 import type { Evidence } from "./evidence.ts";
 import { Findings } from "./findings.ts";

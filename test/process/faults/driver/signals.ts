@@ -1,7 +1,7 @@
 /** Kills, freezes and restarts controller processes, and records each action. */
 
-import type { ControllerProcess } from "../../../../harness/controller-process.ts";
-import { waitUntil } from "../../../../harness/kafka/deadline.ts";
+import type { ControllerProcess } from "../../../harness/controller-process.ts";
+import { waitUntil } from "../../../harness/kafka/deadline.ts";
 import { Downtimes } from "./downtimes.ts";
 
 const EXIT_TIMEOUT_MS = 60_000;

@@ -1,18 +1,18 @@
 /** Three Apache and Quorate voters, each on a host of a test network, in the form that the driver needs. */
 
-import type { ControllerProcess } from "../../../../harness/controller-process.ts";
-import { waitUntil } from "../../../../harness/kafka/deadline.ts";
+import type { ControllerProcess } from "../../../harness/controller-process.ts";
+import { waitUntil } from "../../../harness/kafka/deadline.ts";
 import {
   createMixedQuorum,
   type MixedQuorum,
   type MixedQuorumOptions,
   type MixedVoter,
-} from "../../../../harness/kafka/mixed-quorum.ts";
-import { makeTestFolder } from "../../../../harness/kafka/test-folder.ts";
-import { forwardPort } from "../../../../harness/network/forward-port.ts";
-import type { Host } from "../../../../harness/network/host.ts";
-import { Network } from "../../../../harness/network/network.ts";
-import { Quorate, type QuorateOptions } from "../../../../harness/quorate.ts";
+} from "../../../harness/kafka/mixed-quorum.ts";
+import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
+import { forwardPort } from "../../../harness/network/forward-port.ts";
+import type { Host } from "../../../harness/network/host.ts";
+import { Network } from "../../../harness/network/network.ts";
+import { Quorate, type QuorateOptions } from "../../../harness/quorate.ts";
 import { MachineProcess, type Machines } from "./machines.ts";
 
 const START_TIMEOUT_MS = 180_000;

@@ -1,6 +1,6 @@
 /** The faults of machines and of the network between them. The workload heals the network after each. */
 
-import type { Host } from "../../../../harness/network/host.ts";
+import type { Host } from "../../../harness/network/host.ts";
 import { FAULTS, type FaultContext } from "../driver/faults.ts";
 import type { Machines } from "./machines.ts";
 import type { StockBrokers } from "./stock-brokers.ts";

@@ -1,11 +1,11 @@
 /** Stock brokers of the oldest and the newest release and their clients, each on a host of the test network. */
 
-import { type Broker, createBroker } from "../../../../harness/kafka/broker.ts";
-import { ClientSession } from "../../../../harness/kafka/client-session.ts";
-import { waitUntil } from "../../../../harness/kafka/deadline.ts";
-import { countOf, missingFrom } from "../../../../harness/kafka/ranges.ts";
-import { makeTestFolder } from "../../../../harness/kafka/test-folder.ts";
-import type { Host } from "../../../../harness/network/host.ts";
+import { type Broker, createBroker } from "../../../harness/kafka/broker.ts";
+import { ClientSession } from "../../../harness/kafka/client-session.ts";
+import { waitUntil } from "../../../harness/kafka/deadline.ts";
+import { countOf, missingFrom } from "../../../harness/kafka/ranges.ts";
+import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
+import type { Host } from "../../../harness/network/host.ts";
 import { NO_ID, type Records } from "../clients/records.ts";
 import { committedOffset, retry } from "../driver/run.ts";
 import type { Machines } from "./machines.ts";

@@ -1,7 +1,7 @@
 /** Changes of the voters, with the code of `quorate voter`. Each ends with the same three node ids as voters. */
 
-import { VoterChanges } from "../../../../cli/command/voter-changes.ts";
-import { waitMs } from "../../../../harness/wait.ts";
+import { VoterChanges } from "../../../../cli/quorum/voter-changes.ts";
+import { waitMs } from "../../../harness/wait.ts";
 import type { Fault } from "../driver/faults.ts";
 import type { Run } from "../driver/run.ts";
 import type { QuorateMachines } from "../network/machines.ts";

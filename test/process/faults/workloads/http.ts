@@ -1,6 +1,6 @@
 /** HTTP clients that retry with idempotency keys, and subscribers of the log, under faults that leave a majority. */
 
-import { waitMs } from "../../../../harness/wait.ts";
+import { waitMs } from "../../../harness/wait.ts";
 import { checkConfigHistory } from "../../../sim/linear/config-model.ts";
 import { avoidableErrors } from "../checks/avoidable-errors.ts";
 import type { Exchange } from "../checks/exchanges.ts";

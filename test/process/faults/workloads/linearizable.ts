@@ -3,7 +3,7 @@
  * topics; some create topics that are never deleted. Writes use Kafka and HTTP, reads use HTTP. No request is retried.
  */
 
-import { waitMs } from "../../../../harness/wait.ts";
+import { waitMs } from "../../../harness/wait.ts";
 import type { TopicInput } from "../../../sim/linear/topic-model.ts";
 import { KEPT_PREFIX } from "../checks/topic-violations.ts";
 import { HttpClient } from "../clients/http-client.ts";

@@ -1,7 +1,7 @@
 /** The clients of `linearizable` on a quorum of Apache and Quorate voters, which are killed, suspended and cut off. */
 
-import { faultsIn, logDifferences } from "../../../../harness/kafka/mixed-logs.ts";
-import { describeQuorum } from "../../../../harness/side/kafka-side.ts";
+import { faultsIn, logDifferences } from "../../../harness/kafka/mixed-logs.ts";
+import { describeQuorum } from "../../../harness/side/kafka-side.ts";
 import { Records } from "../clients/records.ts";
 import { FAULTS, type Fault } from "../driver/faults.ts";
 import { type Run, retry } from "../driver/run.ts";

@@ -4,13 +4,13 @@
  */
 
 import { readdirSync, readFileSync } from "node:fs";
-import { type Broker, createBroker, internalTopics } from "../../../../harness/kafka/broker.ts";
-import { ClientSession } from "../../../../harness/kafka/client-session.ts";
-import { waitUntil } from "../../../../harness/kafka/deadline.ts";
-import { makeTestFolder } from "../../../../harness/kafka/test-folder.ts";
-import { leaderOf } from "../../../../harness/side/kafka-side.ts";
-import { PartitionImage } from "../../../../harness/side/partition-image.ts";
-import { waitMs } from "../../../../harness/wait.ts";
+import { type Broker, createBroker, internalTopics } from "../../../harness/kafka/broker.ts";
+import { ClientSession } from "../../../harness/kafka/client-session.ts";
+import { waitUntil } from "../../../harness/kafka/deadline.ts";
+import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
+import { leaderOf } from "../../../harness/side/kafka-side.ts";
+import { PartitionImage } from "../../../harness/side/partition-image.ts";
+import { waitMs } from "../../../harness/wait.ts";
 import type { Run } from "../driver/run.ts";
 import type { Workload, WorkloadPlan } from "../driver/run-workload.ts";
 

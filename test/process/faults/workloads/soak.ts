@@ -1,6 +1,6 @@
 /** The workload `network` with TLS for a long time, with changes of the voters. Memory and storage must level off. */
 
-import { waitMs } from "../../../../harness/wait.ts";
+import { waitMs } from "../../../harness/wait.ts";
 import { growthViolations, mediansOfThirds } from "../checks/growth.ts";
 import { HttpClient } from "../clients/http-client.ts";
 import type { Records } from "../clients/records.ts";

@@ -5,13 +5,13 @@
  * are not probed.
  */
 
-import { Operation, PatternType, Permission } from "../../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation, PatternType, Permission } from "../../../../src/protocol/acl-vocabulary.ts";
 import { type Invariant, InvariantBroken, type Probe } from "../../world/observation.ts";
 import type { AclText } from "../../world/setting.ts";
 
 const { LITERAL, PREFIXED } = PatternType;
 const { ALLOW, DENY } = Permission;
-const { ALL, ALTER, ALTER_CONFIGS, DELETE, DESCRIBE, DESCRIBE_CONFIGS, READ, WRITE } = Operation;
+const { ALL, ALTER, ALTER_CONFIGS, DELETE, DESCRIBE, DESCRIBE_CONFIGS, READ, WRITE } = AclOperation;
 const IMPLYING_DESCRIBE: readonly number[] = [READ, WRITE, DELETE, ALTER];
 
 export class AclsEnforced implements Invariant {

@@ -1,8 +1,8 @@
 /** The periodic leader elections take several steps when their work exceeds the budget of an event. */
 
 import { expect, it } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { controllerTasks } from "../../../../src/controller/active/controller-tasks.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
 import { markedPartitions } from "../../../support/marked-partitions.ts";
 import { heartbeat, joinBroker } from "../kafka/requests.ts";
 

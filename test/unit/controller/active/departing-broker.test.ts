@@ -1,7 +1,7 @@
 /** Topics that are created while a broker is removed from its partitions in several events. */
 
 import { expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
 import { joinBroker } from "../kafka/requests.ts";
 
 test.each([1, 2, 3, 4, 5, 6, 7, 8])(

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
-import { STANDARD_AUTHORIZER } from "../../../../src/controller/quorum/controller-config.ts";
+import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
 import { BROKER_IDS, BY_CLIENT, WatchedBrokers } from "./watched-brokers.ts";
 
 const DUPLICATE = ErrorCode.DUPLICATE_BROKER_REGISTRATION;

@@ -1,8 +1,8 @@
 /** The state of the active controller ends with its leadership. */
 
 import { expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
 import { creation, joinBroker } from "../kafka/requests.ts";
 
 test("the mutation quota of a client is full when the same controller is elected again", () => {

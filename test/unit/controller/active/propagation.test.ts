@@ -1,9 +1,9 @@
 /** The response to a change of a client waits until the brokers have fetched the change, for a few milliseconds at most. */
 
 import { beforeEach, expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import type { Stream } from "../../../../harness/controller/stream.ts";
 import { decodeResponse, encodeRequest } from "../../../../src/protocol/request-frame.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import type { Stream } from "../../../harness/controller/stream.ts";
 import { creation, enveloped, fetchFrom, joinBroker } from "../kafka/requests.ts";
 
 let cluster: Cluster;

@@ -1,11 +1,11 @@
 /** A cluster whose brokers send their heartbeats and their fetches on separate connections, as stock brokers do. */
 
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import type { ClusterOptions } from "../../../../harness/controller/cluster-options.ts";
-import type { Stream } from "../../../../harness/controller/stream.ts";
 import type { ConnectionSource } from "../../../../src/controller/kafka/kafka-connection.ts";
 import type { NodeEvent } from "../../../../src/controller/node-event.ts";
 import { ELR_FEATURE } from "../../../../src/state/features/features.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import type { ClusterOptions } from "../../../harness/controller/cluster-options.ts";
+import type { Stream } from "../../../harness/controller/stream.ts";
 import { fetchFrom, heartbeat, registration } from "../kafka/requests.ts";
 
 type End = Omit<Extract<NodeEvent, { kind: "disconnected" }>, "kind" | "connectionId">;

@@ -1,13 +1,13 @@
 /** Creation, expiration, rotation and revocation of access tokens, and the permissions that they require. */
 
 import { beforeEach, describe, expect, it } from "vitest";
-import type { Cluster } from "../../../../harness/controller/cluster.ts";
 import type {
   AccessTokenFacts,
   TokenChange,
 } from "../../../../src/controller/api/access-tokens.ts";
 import type { ApiReply } from "../../../../src/controller/api/api.ts";
-import { Operation } from "../../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
+import type { Cluster } from "../../../harness/controller/cluster.ts";
 import { ADMIN, guardedCluster, HttpClient, hashOf, verdict } from "../http/http-client.ts";
 import { onCluster } from "./permission-row.ts";
 
@@ -256,10 +256,10 @@ describe("access token permissions", () => {
   it("DESCRIBE on the cluster permits reading all access tokens, ALTER permits changing them", () => {
     const allow = (operation: number) =>
       admin.allow({ ...onCluster(operation), principal: "User:alice" });
-    allow(Operation.DESCRIBE);
+    allow(AclOperation.DESCRIBE);
     expect(alice.result({ what: "access-token", tokenId: other }).token).not.toBeNull();
     expect(verdict(alice.change(rotation(other)))).toBe("CLUSTER_AUTHORIZATION_FAILED");
-    allow(Operation.ALTER);
+    allow(AclOperation.ALTER);
     expect(alice.change(rotation(other)).kind).toBe("token-changed");
     expect(alice.change({ what: "revoke", tokenId: other }).kind).toBe("token-changed");
   });

@@ -1,17 +1,17 @@
 /** The permission that each call of the HTTP API requires. */
 
 import { beforeEach, describe, expect, it } from "vitest";
-import type { Cluster } from "../../../../harness/controller/cluster.ts";
 import type { Uuid } from "../../../../src/base/uuid.ts";
 import type { MetadataRead, WriteApi } from "../../../../src/controller/api/api.ts";
-import { Operation } from "../../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { ApiName } from "../../../../src/protocol/apis.ts";
+import type { Cluster } from "../../../harness/controller/cluster.ts";
 import { acl, type Creation } from "../../state/acls/acls.ts";
 import { clusterWithTopic, type HttpClient, verdict } from "../http/http-client.ts";
 import { onCluster, TOPIC } from "./permission-row.ts";
 import { ROWS } from "./required-permissions.ts";
 
-const { DESCRIBE, DESCRIBE_CONFIGS, CLUSTER_ACTION, ALTER, DELETE, ALTER_CONFIGS } = Operation;
+const { DESCRIBE, DESCRIBE_CONFIGS, CLUSTER_ACTION, ALTER, DELETE, ALTER_CONFIGS } = AclOperation;
 const ALL = { after: null, limit: 1000 };
 const ABSENT = "absent";
 /** TOPIC_, GROUP_ and CLUSTER_AUTHORIZATION_FAILED. */
@@ -122,22 +122,22 @@ const READS: RequiredAcls = {
       resource: { type: "TOPIC", name: TOPIC, partitionIndex: 0, configName: null },
       page: ALL,
     },
-    clusterAcl(Operation.READ),
+    clusterAcl(AclOperation.READ),
     OF_CLUSTER,
   ],
   diff: [
     { what: "diff", fromOffset: 8, toOffset: 11, kinds: null, page: ALL },
-    clusterAcl(Operation.READ),
+    clusterAcl(AclOperation.READ),
     OF_CLUSTER,
   ],
   "log-batch": [
     { what: "log-batch", offset: 0, timestampMs: null },
-    clusterAcl(Operation.READ),
+    clusterAcl(AclOperation.READ),
     OF_CLUSTER,
   ],
   timeline: [
     { what: "timeline", fromOffset: 0, toOffset: null, samples: 2 },
-    clusterAcl(Operation.READ),
+    clusterAcl(AclOperation.READ),
     OF_CLUSTER,
   ],
   "marked-partitions": [{ what: "marked-partitions", mark: "leaderless", page: ALL }, null, ""],
@@ -162,7 +162,7 @@ describe("permissions for HTTP reads", () => {
     (...row) => {
       const [read, required, refusal] = row;
       // Unrelated permissions do not help.
-      allow(topicAcl(Operation.ALL, "other"), clusterAcl(Operation.IDEMPOTENT_WRITE));
+      allow(topicAcl(AclOperation.ALL, "other"), clusterAcl(AclOperation.IDEMPOTENT_WRITE));
       expect(verdict(alice.read(read))).toBe(refusal);
       allow(required as Creation);
       expect(alice.read(read).kind).toBe("result");
@@ -279,7 +279,7 @@ describe("authorized operations over HTTP (KIP-430)", () => {
   const bits = (...operations: number[]) => operations.reduce((sum, one) => sum | (1 << one), 0);
 
   it("a topic is returned with the authorized operations of the caller", () => {
-    const { READ, WRITE, CREATE } = Operation;
+    const { READ, WRITE, CREATE } = AclOperation;
     const ask = (client: HttpClient) =>
       client.result({ what: "topic", name: TOPIC }).authorizedOperations;
     allow(topicAcl(READ, TOPIC), topicAcl(ALTER_CONFIGS, TOPIC));
@@ -290,7 +290,7 @@ describe("authorized operations over HTTP (KIP-430)", () => {
   });
 
   it("the cluster is returned with the authorized operations of the caller", () => {
-    const { CREATE, IDEMPOTENT_WRITE } = Operation;
+    const { CREATE, IDEMPOTENT_WRITE } = AclOperation;
     const ask = (client: HttpClient) => client.result({ what: "cluster" }).authorizedOperations;
     allow(clusterAcl(ALTER));
     expect(ask(alice)).toBe(bits(ALTER, DESCRIBE));

@@ -1,13 +1,13 @@
 /** Each served Kafka API requires exactly the permission that Kafka requires, and is refused as by Kafka without it. */
 
 import { beforeEach, describe, expect, it } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import type { Stream } from "../../../../harness/controller/stream.ts";
 import type { Uuid } from "../../../../src/base/uuid.ts";
+import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
 import { SERVED_APIS } from "../../../../src/controller/kafka/served-apis.ts";
-import { STANDARD_AUTHORIZER } from "../../../../src/controller/quorum/controller-config.ts";
-import { Operation, ResourceType } from "../../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation, ResourceType } from "../../../../src/protocol/acl-vocabulary.ts";
 import { APIS, type ApiName, type RequestInit } from "../../../../src/protocol/apis.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import type { Stream } from "../../../harness/controller/stream.ts";
 import { aclFilter, type Creation } from "../../state/acls/acls.ts";
 import { creation, heartbeat, registration } from "../kafka/requests.ts";
 import { onCluster, TOPIC } from "./permission-row.ts";
@@ -56,8 +56,8 @@ function codesOf(response: unknown): number[] {
 
 /** ACLs for all operations on the cluster that do not imply the given one. */
 function otherAcls(operation: number): Creation[] {
-  const { ALL, ANY, READ, WRITE, DELETE, ALTER, ALTER_CONFIGS, ...rest } = Operation;
-  const implying = operation === Operation.DESCRIBE ? [] : [READ, WRITE, DELETE, ALTER];
+  const { ALL, ANY, READ, WRITE, DELETE, ALTER, ALTER_CONFIGS, ...rest } = AclOperation;
+  const implying = operation === AclOperation.DESCRIBE ? [] : [READ, WRITE, DELETE, ALTER];
   return [...Object.values(rest), ALTER_CONFIGS, ...implying]
     .filter((other) => other !== operation)
     .map(onCluster);
@@ -148,21 +148,21 @@ describe("authorized operations in the DescribeCluster response", () => {
       .clusterAuthorizedOperations;
 
   it("DescribeCluster returns the authorized operations of the caller", () => {
-    allow(onCluster(Operation.ALTER));
-    expect(describeCluster()).toBe((1 << Operation.ALTER) | (1 << Operation.DESCRIBE));
-    allow(onCluster(Operation.ALL));
+    allow(onCluster(AclOperation.ALTER));
+    expect(describeCluster()).toBe((1 << AclOperation.ALTER) | (1 << AclOperation.DESCRIBE));
+    allow(onCluster(AclOperation.ALL));
     expect(describeCluster()).toBe(8096);
   });
 
   it("DescribeCluster omits the authorized operations unless they are requested", () => {
-    allow(onCluster(Operation.ALTER));
+    allow(onCluster(AclOperation.ALTER));
     const response = stream.call("describeCluster", { endpointType: 2 });
     expect(response.clusterAuthorizedOperations).toBe(-2147483648);
   });
 });
 
 it("a deleted ACL no longer grants its permission", () => {
-  allow(onCluster(Operation.DESCRIBE));
+  allow(onCluster(AclOperation.DESCRIBE));
   const topics = [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }];
   expect(stream.call("describeQuorum", { topics }).errorCode).toBe(0);
   const { filterResults } = cluster.callAsPeer(leader, "deleteAcls", { filters: [aclFilter()] });

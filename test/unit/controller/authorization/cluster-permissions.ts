@@ -1,6 +1,6 @@
 /** The APIs that require a permission on the cluster. */
 
-import { Operation, ResourceType } from "../../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation, ResourceType } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { ApiName } from "../../../../src/protocol/apis.ts";
 import { encodeRequest } from "../../../../src/protocol/request-frame.ts";
 import { acl, aclFilter } from "../../state/acls/acls.ts";
@@ -13,7 +13,7 @@ import {
   TOPIC,
 } from "./permission-row.ts";
 
-const { CLUSTER_ACTION, ALTER, ALTER_CONFIGS, DESCRIBE } = Operation;
+const { CLUSTER_ACTION, ALTER, ALTER_CONFIGS, DESCRIBE } = AclOperation;
 const GENERIC = "Cluster authorization failed.";
 const UNKNOWN_ID = "AAAAAAAAAAAAAAAAAAAAAQ";
 const METADATA = "__cluster_metadata";

@@ -1,13 +1,13 @@
 /** The principal and address that requests are authorized with, and the log lines of denials. */
 
 import { beforeEach, describe, expect, it } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import type { Stream } from "../../../../harness/controller/stream.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
-import { STANDARD_AUTHORIZER } from "../../../../src/controller/quorum/controller-config.ts";
-import { Operation, PatternType, Permission } from "../../../../src/protocol/acl-vocabulary.ts";
+import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
+import { AclOperation, PatternType, Permission } from "../../../../src/protocol/acl-vocabulary.ts";
 import { APIS, type ApiName, type RequestInit } from "../../../../src/protocol/apis.ts";
 import { decodeResponse, encodeRequest } from "../../../../src/protocol/request-frame.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import type { Stream } from "../../../harness/controller/stream.ts";
 import { acl, aclFilter, type Creation } from "../../state/acls/acls.ts";
 import { creation } from "../kafka/requests.ts";
 import { onCluster, principalBytes } from "./permission-row.ts";
@@ -64,7 +64,7 @@ describe("authorization of forwarded requests", () => {
     const empty = new Uint8Array(0);
     const nothing = { requestData: empty, requestPrincipal: empty, clientHostAddress: empty };
     expect(stream.call("envelope", nothing).errorCode).toBe(refused.errorCode);
-    allow(onCluster(Operation.CLUSTER_ACTION));
+    allow(onCluster(AclOperation.CLUSTER_ACTION));
     expect(forward("describeQuorum", quorum, { name: "root" })).toMatchObject(described);
     expect(stream.call("envelope", nothing).errorCode).toBe(
       ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE,
@@ -72,9 +72,9 @@ describe("authorization of forwarded requests", () => {
   });
 
   it("a forwarded request is authorized with the client's principal, not the broker's", () => {
-    allow(onCluster(Operation.CLUSTER_ACTION), onCluster(Operation.DESCRIBE));
+    allow(onCluster(AclOperation.CLUSTER_ACTION), onCluster(AclOperation.DESCRIBE));
     expect(forward("describeQuorum", quorum)).toMatchObject(refused);
-    allow({ ...onCluster(Operation.DESCRIBE), principal: "User:alice" });
+    allow({ ...onCluster(AclOperation.DESCRIBE), principal: "User:alice" });
     expect(forward("describeQuorum", quorum)).toMatchObject(described);
     expect(forward("describeQuorum", quorum, { name: "bob" })).toMatchObject(refused);
     expect(forward("describeQuorum", quorum, { type: "Group" })).toMatchObject(refused);
@@ -82,11 +82,11 @@ describe("authorization of forwarded requests", () => {
 
   it("a forwarded request is authorized with the client's address, IPv4 or IPv6", () => {
     const from = (host: string): Creation => ({
-      ...onCluster(Operation.DESCRIBE),
+      ...onCluster(AclOperation.DESCRIBE),
       principal: "User:alice",
       host,
     });
-    allow(onCluster(Operation.CLUSTER_ACTION), from("10.0.0.1"), from("2001:db8:0:0:0:0:0:1"));
+    allow(onCluster(AclOperation.CLUSTER_ACTION), from("10.0.0.1"), from("2001:db8:0:0:0:0:0:1"));
     const ask = (address: number[]) => forward("describeQuorum", quorum, { address });
     expect(ask([10, 0, 0, 1])).toMatchObject(described);
     expect(ask([10, 0, 0, 2])).toMatchObject(refused);
@@ -96,8 +96,8 @@ describe("authorization of forwarded requests", () => {
   });
 
   it("a forwarded request with the wildcard principal is refused", () => {
-    allow(onCluster(Operation.CLUSTER_ACTION), {
-      ...onCluster(Operation.DESCRIBE),
+    allow(onCluster(AclOperation.CLUSTER_ACTION), {
+      ...onCluster(AclOperation.DESCRIBE),
       principal: "User:*",
     });
     expect(forward("describeQuorum", quorum)).toMatchObject(described);
@@ -107,7 +107,7 @@ describe("authorization of forwarded requests", () => {
   });
 
   it("a forwarded request with an UNKNOWN enum value gets UNSUPPORTED_VERSION", () => {
-    allow(onCluster(Operation.CLUSTER_ACTION));
+    allow(onCluster(AclOperation.CLUSTER_ACTION));
     const creations = [acl({ permissionType: 0 })];
     expect(forward("createAcls", { creations }, { name: "root" })).toBe(
       ErrorCode.UNSUPPORTED_VERSION,
@@ -117,7 +117,7 @@ describe("authorization of forwarded requests", () => {
 
 describe("authorization of Kafka connections", () => {
   it("a Kafka connection without a token is authorized as User:ANONYMOUS with its client address", () => {
-    allow({ ...onCluster(Operation.DESCRIBE), host: "10.0.0.9" });
+    allow({ ...onCluster(AclOperation.DESCRIBE), host: "10.0.0.9" });
     expect(stream.call("describeQuorum", quorum)).toMatchObject(described);
     expect(cluster.connect(leader, "10.0.0.8").call("describeQuorum", quorum)).toMatchObject(
       refused,
@@ -126,7 +126,7 @@ describe("authorization of Kafka connections", () => {
 
   it("the address of a Kafka connection is matched in Java's notation, and is loopback when unknown", () => {
     const hosts = ["127.0.0.1", "0:0:0:0:0:0:0:1", "10.0.0.1"];
-    allow(...hosts.map((host) => ({ ...onCluster(Operation.DESCRIBE), host })));
+    allow(...hosts.map((host) => ({ ...onCluster(AclOperation.DESCRIBE), host })));
     const ask = (host?: string) => cluster.connect(leader, host).call("describeQuorum", quorum);
     expect(ask()).toMatchObject(described);
     expect(ask("::1")).toMatchObject(described);
@@ -157,11 +157,11 @@ describe("the log of authorization denials", () => {
   };
 
   it("a denial is logged with the fields of Kafka's authorizer log", () => {
-    allow(onCluster(Operation.CLUSTER_ACTION));
+    allow(onCluster(AclOperation.CLUSTER_ACTION));
     cluster.logged.length = 0;
     forward("createTopics", creation("orders"));
     expect(denials()).toEqual([{ kind: "log", event: "authorization-denied", fields: line }]);
-    const denial = acl({ operation: Operation.ALL, permissionType: Permission.DENY });
+    const denial = acl({ operation: AclOperation.ALL, permissionType: Permission.DENY });
     allow({ ...denial, resourceName: "o", resourcePatternType: PatternType.PREFIXED });
     forward("createTopics", creation("orders"));
     expect(denials()[1]?.fields.rule).toBe(
@@ -190,7 +190,7 @@ describe("the log of authorization denials", () => {
   });
 
   it("at most 50 denials are logged for one request, with truncated resource names", () => {
-    allow(onCluster(Operation.CLUSTER_ACTION));
+    allow(onCluster(AclOperation.CLUSTER_ACTION));
     cluster.logged.length = 0;
     const topics = Array.from({ length: 60 }, (_, i) => ({ ...creation(`t${i}`).topics?.[0] }));
     forward("createTopics", { topics: topics as never, timeoutMs: 1000 });
@@ -202,8 +202,8 @@ describe("the log of authorization denials", () => {
 
   it("quiet permission checks and allowed actions are not logged as denials", () => {
     allow(
-      onCluster(Operation.CLUSTER_ACTION),
-      acl({ resourceName: "*", operation: Operation.CREATE }),
+      onCluster(AclOperation.CLUSTER_ACTION),
+      acl({ resourceName: "*", operation: AclOperation.CREATE }),
     );
     cluster.logged.length = 0;
     expect(forward("createTopics", creation("orders"))).toMatchObject({

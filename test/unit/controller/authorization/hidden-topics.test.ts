@@ -1,15 +1,15 @@
 /** HTTP responses do not reveal whether a topic exists that the caller has no permission to describe. */
 
 import { beforeEach, describe, expect, it } from "vitest";
-import type { Cluster } from "../../../../harness/controller/cluster.ts";
 import type { ConfigResourceRef } from "../../../../src/controller/api/api.ts";
-import { Operation, PatternType } from "../../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation, PatternType } from "../../../../src/protocol/acl-vocabulary.ts";
+import type { Cluster } from "../../../harness/controller/cluster.ts";
 import { acl, type Creation } from "../../state/acls/acls.ts";
 import { clusterWithTopic, type HttpClient, joinBroker, verdict } from "../http/http-client.ts";
 import { creation } from "../kafka/requests.ts";
 import { onCluster, TOPIC } from "./permission-row.ts";
 
-const { DESCRIBE, DESCRIBE_CONFIGS, DELETE, ALTER_CONFIGS } = Operation;
+const { DESCRIBE, DESCRIBE_CONFIGS, DELETE, ALTER_CONFIGS } = AclOperation;
 const ABSENT = "absent";
 const OF_CLUSTER = "CLUSTER_AUTHORIZATION_FAILED";
 const OF_TOPIC = "TOPIC_AUTHORIZATION_FAILED";

@@ -1,10 +1,10 @@
 /** The form in which tests state the permission that an API requires, and the response of Apache Kafka 4.4.0 without it. */
 
 import type { Uuid } from "../../../../src/base/uuid.ts";
-import { nameOf, Operation, ResourceType } from "../../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation, nameOf, ResourceType } from "../../../../src/protocol/acl-vocabulary.ts";
 import { APIS, type ApiName, type RequestInit } from "../../../../src/protocol/apis.ts";
 import { encode } from "../../../../src/protocol/codec.ts";
-import { defaultPrincipalData } from "../../../../src/protocol/messages/connection/default-principal-data.ts";
+import { defaultPrincipalData } from "../../../../src/protocol/messages/connection.ts";
 import { acl, type Creation } from "../../state/acls/acls.ts";
 
 /** An existing topic. */
@@ -41,7 +41,7 @@ export function onTopic(operation: number, resourceName = TOPIC): Creation {
 }
 
 export function denied(api: ApiName, operation: number) {
-  const needs = `Request ${APIS[api].name} needs ${nameOf(Operation, operation)} permission.`;
+  const needs = `Request ${APIS[api].name} needs ${nameOf(AclOperation, operation)} permission.`;
   return { errorCode: CLUSTER_DENIED, errorMessage: needs };
 }
 

@@ -1,7 +1,7 @@
 /** For each API a request, the ACL that it requires, and the response of Apache Kafka 4.4.0 without that ACL. */
 
 import { ZERO_UUID } from "../../../../src/base/uuid.ts";
-import { Operation } from "../../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { ApiName } from "../../../../src/protocol/apis.ts";
 import { acl } from "../../state/acls/acls.ts";
 import { CLUSTER_PERMISSIONS } from "./cluster-permissions.ts";
@@ -14,7 +14,7 @@ import {
   TOPIC_DENIED,
 } from "./permission-row.ts";
 
-const { ALTER, ALTER_CONFIGS, DESCRIBE, CREATE, DELETE } = Operation;
+const { ALTER, ALTER_CONFIGS, DESCRIBE, CREATE, DELETE } = AclOperation;
 
 export const ROWS: Rows<ApiName> = {
   ...CLUSTER_PERMISSIONS,
@@ -58,7 +58,7 @@ export const ROWS: Rows<ApiName> = {
     body: () => ({
       resources: [{ resourceType: 2, resourceName: TOPIC, configurationKeys: null }],
     }),
-    acl: onTopic(Operation.DESCRIBE_CONFIGS),
+    acl: onTopic(AclOperation.DESCRIBE_CONFIGS),
     refusal: {
       results: [{ errorCode: TOPIC_DENIED, errorMessage: "Topic authorization failed." }],
     },

@@ -1,11 +1,11 @@
 /** What replaced secrets, tokens of bridges and tokens without permissions can do. */
 
 import { expect, test } from "vitest";
-import type { Cluster } from "../../../../harness/controller/cluster.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import type { TokenChange } from "../../../../src/controller/api/access-tokens.ts";
 import { isActivity } from "../../../../src/controller/parking/activity.ts";
-import { Operation } from "../../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
+import type { Cluster } from "../../../harness/controller/cluster.ts";
 import { acl } from "../../state/acls/acls.ts";
 import {
   ADMIN,
@@ -187,7 +187,7 @@ test("an HTTP client does not learn the name of a hidden topic from a collision"
   const { admin, alice } = clusterWithTopic();
   admin.written("createTopics", creation("pay.roll"));
   admin.allow(
-    acl({ principal: "User:alice", resourceName: "pay_roll", operation: Operation.CREATE }),
+    acl({ principal: "User:alice", resourceName: "pay_roll", operation: AclOperation.CREATE }),
   );
   const collision = (other: string) => ({
     body: { topics: [{ errorMessage: `Topic 'pay_roll' collides with ${other}` }] },

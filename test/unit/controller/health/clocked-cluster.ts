@@ -1,6 +1,6 @@
 /** Steps and observations for the tests of wrong clocks. */
 
-import type { Cluster } from "../../../../harness/controller/cluster.ts";
+import type { Cluster } from "../../../harness/controller/cluster.ts";
 
 export const HOUR_MS = 3_600_000;
 export const YEAR_MS = 365 * 24 * HOUR_MS;

@@ -1,7 +1,7 @@
 /** A cluster with a broker, for the tests of damage and repair. */
 
 import { expect } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
 import { creation, joinBroker } from "../kafka/requests.ts";
 
 export class DamagedCluster extends Cluster {

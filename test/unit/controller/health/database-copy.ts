@@ -1,6 +1,6 @@
 /** A backup of the disk of a controller. */
 
-import type { Cluster } from "../../../../harness/controller/cluster.ts";
+import type { Cluster } from "../../../harness/controller/cluster.ts";
 
 /** Copies the database of a controller. The returned function stops the controller and puts the copy back. */
 export function copyDatabase(cluster: Cluster, id: number): () => void {

@@ -16,7 +16,7 @@ function createTopic(cluster: SnapshotCluster, name: string): number {
 }
 
 function liveSnapshots(cluster: SnapshotCluster): number[] {
-  return cluster.parts(1).maintenance.snapshots.live.map(({ endOffset }) => endOffset);
+  return cluster.parts(1).storageTasks.snapshots.live.map(({ endOffset }) => endOffset);
 }
 
 test("a snapshot from the future delays neither the next snapshot nor the retention of the log", () => {

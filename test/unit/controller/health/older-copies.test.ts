@@ -1,9 +1,9 @@
 /** Voters that start from an older copy of their database, and are recognized by what they had acknowledged. */
 
 import { describe, expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import { ownFormat } from "../../../../harness/controller/cluster-options.ts";
 import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import { ownFormat } from "../../../harness/controller/cluster-options.ts";
 import { creation } from "../kafka/requests.ts";
 import { quorumOf } from "../quorum/voter-cluster.ts";
 import { DamagedCluster } from "./damaged-cluster.ts";

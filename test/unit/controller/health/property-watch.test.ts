@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import { controllerConfig } from "../../../../src/controller/quorum/controller-config.ts";
-import { protectiveProperties } from "../../../../src/controller/quorum/protective-properties.ts";
+import { controllerConfig } from "../../../../src/controller/config/controller-config.ts";
+import { protectiveProperties } from "../../../../src/controller/config/protective-properties.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
 
 const PROPERTIES = { "super.users": "User:a;User:b", "delegation.token.secret.key": "secret" };
 

@@ -1,8 +1,8 @@
 /** One controller has a wrong clock: the fault, leadership, tokens and deletions. */
 
 import { expect, test } from "vitest";
-import type { Cluster } from "../../../../harness/controller/cluster.ts";
 import { judgeByMajority } from "../../../../src/controller/health/clock-comparison.ts";
+import type { Cluster } from "../../../harness/controller/cluster.ts";
 import { HttpClient } from "../http/http-client.ts";
 import { clusterForKeys, creationOf, keyed, written } from "../http/keyed-writes.ts";
 import { clusterWithBroker, creation, heartbeat } from "../kafka/requests.ts";

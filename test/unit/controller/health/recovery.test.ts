@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
 import { DamagedCluster } from "./damaged-cluster.ts";
 import { copyDatabase } from "./database-copy.ts";
 

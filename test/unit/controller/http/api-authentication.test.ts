@@ -1,14 +1,14 @@
 /** Authentication and authorization of HTTP requests by the controllers, and the state by which they decide. */
 
 import { beforeEach, describe, expect, it } from "vitest";
-import type { Cluster } from "../../../../harness/controller/cluster.ts";
 import type { ApiReply, ApiRequest, Consistency } from "../../../../src/controller/api/api.ts";
 import {
-  Operation,
+  AclOperation,
   PatternType,
   Permission,
   ResourceType,
 } from "../../../../src/protocol/acl-vocabulary.ts";
+import type { Cluster } from "../../../harness/controller/cluster.ts";
 import { acl } from "../../state/acls/acls.ts";
 import { onCluster } from "../authorization/permission-row.ts";
 import { creation } from "../kafka/requests.ts";
@@ -31,7 +31,7 @@ const ACLS_OF_ALICE = {
   patternTypeFilter: PatternType.ANY,
   principalFilter: "User:alice",
   hostFilter: null,
-  operation: Operation.ANY,
+  operation: AclOperation.ANY,
   permissionType: Permission.ANY,
 };
 
@@ -135,7 +135,7 @@ describe("revocation", () => {
     admin = new HttpClient(cluster);
     joinBroker(cluster, admin.target);
     alice = admin.newClient("User:alice");
-    admin.allow({ ...onCluster(Operation.ALL), principal: "User:alice" });
+    admin.allow({ ...onCluster(AclOperation.ALL), principal: "User:alice" });
   });
 
   const topicNames = () => {
@@ -280,7 +280,7 @@ describe("on a controller that is not active", () => {
   }
 
   it("a follower waits for the offset of an authorized read, and replies `behind` at once to an unknown access token", () => {
-    admin.allow({ ...onCluster(Operation.DESCRIBE), principal: "User:alice" });
+    admin.allow({ ...onCluster(AclOperation.DESCRIBE), principal: "User:alice" });
     const alice = admin.newClient("User:alice");
     const nobody = new HttpClient(cluster, null, admin.target);
     const [ofAdmin, ofAlice, ofNobody] = [admin, alice, nobody].map(ahead);
@@ -295,7 +295,7 @@ describe("on a controller that is not active", () => {
   });
 
   it("a follower does not answer a waiting read whose access token was revoked", () => {
-    admin.allow({ ...onCluster(Operation.DESCRIBE), principal: "User:alice" });
+    admin.allow({ ...onCluster(AclOperation.DESCRIBE), principal: "User:alice" });
     const alice = admin.newClient("User:alice");
     cluster.run(1000);
     const revoked = admin.change({ what: "revoke", tokenId: "alice-token-" });
@@ -347,7 +347,7 @@ describe("authenticate requests", () => {
     const cluster = guardedCluster();
     const admin = new HttpClient(cluster);
     const alice = admin.newClient("User:alice");
-    admin.allow(acl({ operation: Operation.DESCRIBE }));
+    admin.allow(acl({ operation: AclOperation.DESCRIBE }));
     const ask = (operation: number, resourceType: number, resourceName: string) =>
       verdict(
         alice.ask({
@@ -356,10 +356,12 @@ describe("authenticate requests", () => {
           right: { operation, resourceType, resourceName },
         }),
       );
-    expect(ask(Operation.DESCRIBE, 2, "orders")).toBe("authenticated");
-    expect(ask(Operation.DESCRIBE, 2, "other")).toBe("TOPIC_AUTHORIZATION_FAILED");
-    expect(ask(Operation.DESCRIBE, 3, "group")).toBe("GROUP_AUTHORIZATION_FAILED");
-    expect(ask(Operation.CLUSTER_ACTION, 4, "kafka-cluster")).toBe("CLUSTER_AUTHORIZATION_FAILED");
+    expect(ask(AclOperation.DESCRIBE, 2, "orders")).toBe("authenticated");
+    expect(ask(AclOperation.DESCRIBE, 2, "other")).toBe("TOPIC_AUTHORIZATION_FAILED");
+    expect(ask(AclOperation.DESCRIBE, 3, "group")).toBe("GROUP_AUTHORIZATION_FAILED");
+    expect(ask(AclOperation.CLUSTER_ACTION, 4, "kafka-cluster")).toBe(
+      "CLUSTER_AUTHORIZATION_FAILED",
+    );
   });
 });
 
@@ -368,7 +370,7 @@ describe("Kafka connections", () => {
     const cluster = guardedCluster();
     const admin = new HttpClient(cluster);
     const [alice, bob] = [admin.newClient("User:alice"), admin.newClient("User:bob")];
-    admin.allow({ ...onCluster(Operation.DESCRIBE), principal: "User:alice" });
+    admin.allow({ ...onCluster(AclOperation.DESCRIBE), principal: "User:alice" });
     const topics = [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }];
     const ask = (client: HttpClient | null) =>
       cluster
@@ -377,7 +379,7 @@ describe("Kafka connections", () => {
     expect(ask(alice)).toBe(0);
     expect(ask(bob)).toBe(31);
     expect(ask(null)).toBe(31);
-    admin.allow(onCluster(Operation.DESCRIBE));
+    admin.allow(onCluster(AclOperation.DESCRIBE));
     expect(ask(null)).toBe(0);
     expect(ask(bob)).toBe(31);
   });

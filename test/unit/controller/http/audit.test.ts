@@ -2,13 +2,13 @@
 
 import { bytesToHex } from "@noble/hashes/utils.js";
 import { beforeEach, describe, expect, it } from "vitest";
-import type { Cluster } from "../../../../harness/controller/cluster.ts";
 import type { Uuid } from "../../../../src/base/uuid.ts";
 import type { WriteApi } from "../../../../src/controller/api/api.ts";
-import { AuditLog } from "../../../../src/controller/quorum/audit-log.ts";
+import { AuditLog } from "../../../../src/controller/reporting/audit-log.ts";
 import { SIZE } from "../../../../src/limits/limits.ts";
 import { APIS } from "../../../../src/protocol/apis.ts";
 import { encodeRequest } from "../../../../src/protocol/request-frame.ts";
+import type { Cluster } from "../../../harness/controller/cluster.ts";
 import { principalBytes, TOPIC } from "../authorization/permission-row.ts";
 import { ROWS } from "../authorization/required-permissions.ts";
 import { creation } from "../kafka/requests.ts";

@@ -2,7 +2,6 @@
 
 import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesToHex } from "@noble/hashes/utils.js";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { encodeUtf8 } from "../../../../src/base/byte-writer.ts";
 import type { Uuid } from "../../../../src/base/uuid.ts";
 import type { TokenChange } from "../../../../src/controller/api/access-tokens.ts";
@@ -16,8 +15,9 @@ import type {
 } from "../../../../src/controller/api/api.ts";
 import type { ReadResult } from "../../../../src/controller/api/read-result.ts";
 import type { RequestIdentity } from "../../../../src/controller/api/request-identity.ts";
-import { STANDARD_AUTHORIZER } from "../../../../src/controller/quorum/controller-config.ts";
+import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
 import type { RequestInit } from "../../../../src/protocol/apis.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
 import type { Creation } from "../../state/acls/acls.ts";
 import { TOPIC } from "../authorization/permission-row.ts";
 import { creation, heartbeat, registration } from "../kafka/requests.ts";

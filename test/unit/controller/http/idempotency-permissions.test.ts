@@ -1,8 +1,8 @@
 /** Retries with an idempotency key after a permission was revoked: they are refused and do not get the stored response. */
 
 import { beforeEach, describe, expect, it } from "vitest";
-import type { Cluster } from "../../../../harness/controller/cluster.ts";
-import { Operation } from "../../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
+import type { Cluster } from "../../../harness/controller/cluster.ts";
 import { acl } from "../../state/acls/acls.ts";
 import { creation } from "../kafka/requests.ts";
 import type { HttpClient } from "./http-client.ts";
@@ -36,11 +36,16 @@ describe("revoked permissions", () => {
     number,
     string | null,
   ])[] = [
-    ["createTopics", { api: "createTopics", body: creation("orders") }, Operation.CREATE, "orders"],
+    [
+      "createTopics",
+      { api: "createTopics", body: creation("orders") },
+      AclOperation.CREATE,
+      "orders",
+    ],
     [
       "deleteTopics",
       { api: "deleteTopics", body: { topics: [{ name: "kept" }], timeoutMs: 5000 } },
-      Operation.DELETE,
+      AclOperation.DELETE,
       "kept",
     ],
     [
@@ -49,7 +54,7 @@ describe("revoked permissions", () => {
         api: "createPartitions",
         body: { topics: [{ name: "kept", count: 3, assignments: null }], timeoutMs: 5000 },
       },
-      Operation.ALTER,
+      AclOperation.ALTER,
       "kept",
     ],
     [
@@ -66,7 +71,7 @@ describe("revoked permissions", () => {
           ],
         },
       },
-      Operation.ALTER_CONFIGS,
+      AclOperation.ALTER_CONFIGS,
       "kept",
     ],
     [
@@ -82,7 +87,7 @@ describe("revoked permissions", () => {
           ],
         },
       },
-      Operation.ALTER_CONFIGS,
+      AclOperation.ALTER_CONFIGS,
       null,
     ],
   ];
@@ -139,13 +144,13 @@ describe("revoked permissions", () => {
 
   it("A retry gets the stored response after one of several permissions was revoked", () => {
     admin.allow(
-      permissionFor(Operation.CREATE, "orders"),
-      permissionFor(Operation.CREATE, "payments"),
+      permissionFor(AclOperation.CREATE, "orders"),
+      permissionFor(AclOperation.CREATE, "payments"),
     );
     const topics = ["orders", "payments"].flatMap((name) => creation(name).topics ?? []);
     const asked = creationOf(alice, "", keyed("k"), { topics });
     const first = written(alice.ask(asked));
-    revoke(Operation.CREATE, "payments");
+    revoke(AclOperation.CREATE, "payments");
     admin.written("deleteTopics", { topics: [{ name: "orders" }], timeoutMs: 5000 });
     expect(written(alice.ask(asked))).toMatchObject({ body: first.body, replayed: true });
     const made = committedLog(cluster, admin.target).filter(({ type }) => type === "TOPIC_RECORD");
@@ -153,7 +158,7 @@ describe("revoked permissions", () => {
   });
 
   it("A retry with a revoked access token is refused", () => {
-    admin.allow(permissionFor(Operation.CREATE, "orders"));
+    admin.allow(permissionFor(AclOperation.CREATE, "orders"));
     const asked = creationOf(alice, "orders", keyed("k"));
     alice.ask(asked);
     admin.change({ what: "revoke", tokenId: "alice-token-" });

@@ -1,11 +1,11 @@
 /** Retries with an idempotency key: the change is executed once, and each retry at any controller gets the same response. */
 
 import { beforeEach, describe, expect, it, test } from "vitest";
-import type { Cluster } from "../../../../harness/controller/cluster.ts";
 import type { Precondition } from "../../../../src/controller/api/api.ts";
 import type { Idempotency } from "../../../../src/controller/api/idempotency.ts";
 import type { LogRecordJson } from "../../../../src/controller/api/log-record.ts";
-import { Operation } from "../../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
+import type { Cluster } from "../../../harness/controller/cluster.ts";
 import { acl } from "../../state/acls/acls.ts";
 import { creation } from "../kafka/requests.ts";
 import type { HttpClient } from "./http-client.ts";
@@ -182,7 +182,7 @@ describe("idempotency keys", () => {
 
   it("Principals can use the same idempotency key for different changes", () => {
     const alice = admin.newClient("User:alice");
-    admin.allow(acl({ operation: Operation.CREATE, resourceName: "payments" }));
+    admin.allow(acl({ operation: AclOperation.CREATE, resourceName: "payments" }));
     const first = admin.ask(create("orders", keyed("k")));
     const other = creationOf(alice, "payments", keyed("k", { asked: "another" }));
     expect(topicOf(alice.ask(other))).toMatchObject({ name: "payments", errorCode: 0 });

@@ -1,9 +1,9 @@
 /** Responses that are stored under idempotency keys: their limits, their expiry and their batches. */
 
 import { beforeEach, describe, expect, it, test } from "vitest";
-import type { Cluster } from "../../../../harness/controller/cluster.ts";
 import type { Idempotency } from "../../../../src/controller/api/idempotency.ts";
 import type { LogRecordJson } from "../../../../src/controller/api/log-record.ts";
+import type { Cluster } from "../../../harness/controller/cluster.ts";
 import { creation } from "../kafka/requests.ts";
 import type { HttpClient } from "./http-client.ts";
 import {

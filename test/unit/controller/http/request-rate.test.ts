@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { RateLimit } from "../../../../src/limits/rate-limit.ts";
-import { Operation } from "../../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { ResponseOf } from "../../../../src/protocol/apis.ts";
 import { onCluster } from "../authorization/permission-row.ts";
 import { clusterWithTopic, guardedCluster, HttpClient, hashOf, requestsOf } from "./http-client.ts";
@@ -97,7 +97,7 @@ describe("a limit of requests per second", () => {
 
 it("The controller mutation quota of a user applies to HTTP requests (KIP-599)", () => {
   const { admin, alice } = clusterWithTopic();
-  admin.allow({ ...onCluster(Operation.CREATE), principal: "User:alice" });
+  admin.allow({ ...onCluster(AclOperation.CREATE), principal: "User:alice" });
   const entity = [{ entityType: "user", entityName: "alice" }];
   const ops = [{ key: "controller_mutation_rate", value: 1, remove: false }];
   admin.written("alterClientQuotas", { entries: [{ entity, ops }], validateOnly: false });

@@ -1,9 +1,9 @@
 import { expect, test, vi } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { complete } from "../../../../src/base/steps.ts";
 import type { Consistency, MetadataRead } from "../../../../src/controller/api/api.ts";
 import type { ReadResult } from "../../../../src/controller/api/read-result.ts";
 import { isCacheable, ResultCache } from "../../../../src/controller/http/result-cache.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
 
 const ALICE = {
   principal: "User:alice",

@@ -1,9 +1,9 @@
 /** The check of readiness fails while changes make no progress, and not while many of them wait. */
 
 import { expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
 import type { Steps } from "../../../../src/base/steps.ts";
 import type { ApiRequest } from "../../../../src/controller/api/api.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
 
 const READ = { kind: "read", sender: null, read: { what: "cluster" } } as const;
 const PROBE: ApiRequest = { ...READ, requiresProgress: true };

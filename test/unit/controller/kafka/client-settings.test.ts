@@ -1,13 +1,13 @@
 /** Quotas, SCRAM credentials and delegation tokens in a cluster of controllers. */
 
 import { beforeEach, expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import type { Stream } from "../../../../harness/controller/stream.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import type { ApiName, RequestInit, ResponseOf } from "../../../../src/protocol/apis.ts";
 import { encode } from "../../../../src/protocol/codec.ts";
-import { defaultPrincipalData } from "../../../../src/protocol/messages/connection/default-principal-data.ts";
+import { defaultPrincipalData } from "../../../../src/protocol/messages/connection.ts";
 import { decodeResponse, encodeRequest } from "../../../../src/protocol/request-frame.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import type { Stream } from "../../../harness/controller/stream.ts";
 import { joinBroker } from "./requests.ts";
 
 let cluster: Cluster;

@@ -1,11 +1,11 @@
 /** A Kafka connection is closed when the access token that it was opened with becomes invalid. */
 
 import { beforeEach, describe, expect, it } from "vitest";
-import type { Cluster } from "../../../../harness/controller/cluster.ts";
-import type { Stream } from "../../../../harness/controller/stream.ts";
 import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
 import type { NodeEvent } from "../../../../src/controller/node-event.ts";
-import { Operation } from "../../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
+import type { Cluster } from "../../../harness/controller/cluster.ts";
+import type { Stream } from "../../../harness/controller/stream.ts";
 import { onCluster } from "../authorization/permission-row.ts";
 import { ADMIN, guardedCluster, HttpClient, hashOf } from "../http/http-client.ts";
 
@@ -24,7 +24,7 @@ beforeEach(() => {
   cluster = guardedCluster({ controllers: 3 });
   admin = new HttpClient(cluster);
   follower = cluster.ids.find((id) => id !== admin.target) ?? 0;
-  admin.allow({ ...onCluster(Operation.CLUSTER_ACTION), principal: "User:alice" });
+  admin.allow({ ...onCluster(AclOperation.CLUSTER_ACTION), principal: "User:alice" });
 });
 
 function opened(by: HttpClient, id = admin.target): Stream {

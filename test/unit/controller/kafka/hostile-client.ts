@@ -8,13 +8,13 @@ import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { Prng } from "../../../../src/base/prng.ts";
 import { randomUuid, type Uuid } from "../../../../src/base/uuid.ts";
 import type { FormatDocument } from "../../../../src/controller/api/format-document.ts";
+import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
 import { createControllerNode, type OpenNode } from "../../../../src/controller/controller-node.ts";
 import { SERVED_APIS } from "../../../../src/controller/kafka/served-apis.ts";
-import { STANDARD_AUTHORIZER } from "../../../../src/controller/quorum/controller-config.ts";
 import { APIS, type ApiName } from "../../../../src/protocol/apis.ts";
 import { encode } from "../../../../src/protocol/codec.ts";
 import { FrameSplitter } from "../../../../src/protocol/frame-splitter.ts";
-import { defaultPrincipalData } from "../../../../src/protocol/messages/connection/default-principal-data.ts";
+import { defaultPrincipalData } from "../../../../src/protocol/messages/connection.ts";
 import { encodeRequest } from "../../../../src/protocol/request-frame.ts";
 import {
   type Field,

@@ -1,12 +1,12 @@
 /** Envelopes, ApiVersions and DescribeCluster on a Kafka connection. */
 
 import { beforeEach, expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { APIS, type RequestInit } from "../../../../src/protocol/apis.ts";
 import { encode } from "../../../../src/protocol/codec.ts";
-import { defaultPrincipalData } from "../../../../src/protocol/messages/connection/default-principal-data.ts";
+import { defaultPrincipalData } from "../../../../src/protocol/messages/connection.ts";
 import { decodeResponse, encodeRequest } from "../../../../src/protocol/request-frame.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
 import { creation, enveloped, heartbeat, joinBroker } from "./requests.ts";
 
 let cluster: Cluster;

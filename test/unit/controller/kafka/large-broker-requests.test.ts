@@ -1,9 +1,9 @@
 /** Requests in which a broker sends the changes of all its partitions. */
 
 import { expect, test } from "vitest";
-import { LargeCluster } from "../../../../harness/controller/large-cluster.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import type { RequestInit } from "../../../../src/protocol/apis.ts";
+import { LargeCluster } from "../../../harness/controller/large-cluster.ts";
 
 const DIRECTORY = "AAAAAAAAAAAAAAAAAAAAAw";
 

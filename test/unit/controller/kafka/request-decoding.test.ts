@@ -1,8 +1,8 @@
 /** Large requests that arrive together are decoded within the work budget, in their order. */
 
 import { expect, onTestFinished, test, vi } from "vitest";
-import { LargeCluster } from "../../../../harness/controller/large-cluster.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { LargeCluster } from "../../../harness/controller/large-cluster.ts";
 
 function creation(prefix: string, length: number) {
   const topics = Array.from({ length }, (_, i) => ({

@@ -1,12 +1,12 @@
 /** Common requests for the tests of clusters. */
 
 import { expect } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import type { Stream } from "../../../../harness/controller/stream.ts";
 import { METADATA_TOPIC_ID, type Uuid } from "../../../../src/base/uuid.ts";
 import type { RequestInit } from "../../../../src/protocol/apis.ts";
 import { encode } from "../../../../src/protocol/codec.ts";
-import { defaultPrincipalData } from "../../../../src/protocol/messages/connection/default-principal-data.ts";
+import { defaultPrincipalData } from "../../../../src/protocol/messages/connection.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import type { Stream } from "../../../harness/controller/stream.ts";
 
 /** A valid broker registration. */
 export function registration(

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
-import { STANDARD_AUTHORIZER } from "../../../../src/controller/quorum/controller-config.ts";
+import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
 import { importAcls } from "../../state/acls/acls.ts";
 
 const LONG = "x".repeat(32_000);

@@ -1,12 +1,12 @@
 /** The limits on the size of stored names and values, and on the number of partitions. */
 
 import { expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
-import { STANDARD_AUTHORIZER } from "../../../../src/controller/quorum/controller-config.ts";
+import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
 import { encode } from "../../../../src/protocol/codec.ts";
-import { defaultPrincipalData } from "../../../../src/protocol/messages/connection/default-principal-data.ts";
+import { defaultPrincipalData } from "../../../../src/protocol/messages/connection.ts";
 import { encodeRequest } from "../../../../src/protocol/request-frame.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
 import { acl, type Creation, importAcls } from "../../state/acls/acls.ts";
 import { TenantCluster } from "../tenant-cluster.ts";
 import { creation, enveloped, joinBroker } from "./requests.ts";

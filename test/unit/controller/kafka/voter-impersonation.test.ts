@@ -1,6 +1,5 @@
 /** Clients on Kafka connections cannot act as voters, and cannot stop a controller with unexpected requests. */
 import { beforeEach, expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
 import { APIS } from "../../../../src/protocol/apis.ts";
@@ -11,6 +10,7 @@ import {
 import { encodeRecord } from "../../../../src/protocol/metadata-record.ts";
 import { encodeBatch } from "../../../../src/protocol/record-batch.ts";
 import { encodeRequest, encodeResponse } from "../../../../src/protocol/request-frame.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
 import { creation, joinBroker, registration } from "./requests.ts";
 
 let cluster: Cluster;

@@ -1,10 +1,10 @@
 /** Each controller registers itself, and its registration limits the upgrades of features. */
 
 import { expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import { ownFormat } from "../../../../harness/controller/cluster-options.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { SUPPORTED_FEATURES } from "../../../../src/state/features/features.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import { ownFormat } from "../../../harness/controller/cluster-options.ts";
 
 const UPGRADE = {
   featureUpdates: [{ feature: "share.version", maxVersionLevel: 1, upgradeType: 1 }],

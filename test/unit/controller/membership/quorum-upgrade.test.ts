@@ -1,11 +1,11 @@
 /** The upgrade of a static quorum to kraft.version 1. */
 
 import { expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import { ownFormat, type VoterSource } from "../../../../harness/controller/cluster-options.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { ZERO_UUID } from "../../../../src/base/uuid.ts";
 import { describeQuorum } from "../../../../src/controller/quorum/quorum-description.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import { ownFormat, type VoterSource } from "../../../harness/controller/cluster-options.ts";
 
 const VOTERS = [1, 2, 3];
 const OBSERVER = 4;

@@ -3,12 +3,12 @@
  * the others. `test/kafka/mixed` runs the real ones.
  */
 
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import { ownFormat, type VoterSource } from "../../../../harness/controller/cluster-options.ts";
 import type { Damage } from "../../../../src/base/damage-error.ts";
 import type { ApiReply, ApiRequest } from "../../../../src/controller/api/api.ts";
 import type { PeerSoftware } from "../../../../src/controller/quorum/apache-peers.ts";
 import { readRequest, readRequestBody } from "../../../../src/protocol/request-frame.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import { ownFormat, type VoterSource } from "../../../harness/controller/cluster-options.ts";
 import { creation, joinBroker } from "../kafka/requests.ts";
 
 export const ANONYMOUS = { requestId: "request", host: "127.0.0.1", credentials: null };

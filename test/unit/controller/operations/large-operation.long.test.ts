@@ -1,8 +1,8 @@
 /** The executor in a cluster of 100 brokers and 200,000 partitions. */
 
 import { expect, onTestFinished, test } from "vitest";
-import { LargeCluster } from "../../../../harness/controller/large-cluster.ts";
 import { DEFAULT_UNITS } from "../../../../src/base/work-budget.ts";
+import { LargeCluster } from "../../../harness/controller/large-cluster.ts";
 import { markedPartitions } from "../../../support/marked-partitions.ts";
 import { creation } from "../kafka/requests.ts";
 import { isrRequest, LONG_SESSIONS } from "./moving-cluster.ts";

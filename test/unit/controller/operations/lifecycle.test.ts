@@ -1,13 +1,13 @@
 /** An operation from its start to its end: requests of operators, failovers, restores, and its history. */
 
 import { expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import { operationNotes } from "../../../../host/transfer/operation-notes.ts";
+import { EventCollector } from "../../../../client/sentences/events.ts";
+import { explainHistory } from "../../../../client/sentences/history.ts";
+import { operationNotes } from "../../../../host/restore/operation-notes.ts";
 import { concatBytes } from "../../../../src/base/concat-bytes.ts";
-import { EventCollector } from "../../../../src/client/sentences/events.ts";
-import { explainHistory } from "../../../../src/client/sentences/history.ts";
 import { takeoverEpoch } from "../../../../src/controller/restore/takeover.ts";
 import { snapshotBatches } from "../../../../src/state/snapshots/snapshot-batches.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
 import { liveClient } from "../../client/live-client.ts";
 import { LiveGateway } from "../../gateway/live-gateway.ts";
 import { StandIns } from "../mixed/stand-ins.ts";

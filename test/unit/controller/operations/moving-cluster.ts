@@ -1,7 +1,6 @@
 /** Controllers in virtual time with brokers whose replicas catch up only when a test says so. */
 
 import { expect } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { Prng } from "../../../../src/base/prng.ts";
 import { randomUuid } from "../../../../src/base/uuid.ts";
 import type { RequestedChange, RequestedGoal } from "../../../../src/controller/api/operations.ts";
@@ -12,6 +11,7 @@ import {
   type PartitionAt,
 } from "../../../../src/state/model/metadata-view.ts";
 import { describeOperation } from "../../../../src/state/operations/operation-status.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
 import { markedPartitions } from "../../../support/marked-partitions.ts";
 import { heartbeat, registration } from "../kafka/requests.ts";
 

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { expect, test } from "vitest";
 import { reportIgnoredProperties } from "../../../../host/output/ignored-properties.ts";
+import { controllerConfig } from "../../../../src/controller/config/controller-config.ts";
 import { ignoredProperties } from "../../../../src/controller/properties/ignored-properties.ts";
 import { nodeConfig } from "../../../../src/controller/properties/node-config.ts";
-import { controllerConfig } from "../../../../src/controller/quorum/controller-config.ts";
 import { parseProperties } from "../../../../src/state/java/java-properties.ts";
 
 const ROOT = join(import.meta.dirname, "../../../..");
@@ -75,7 +75,7 @@ test("no property that is reported as having no effect changes the configuration
 
 test("every property of Quorate in the sources and the documentation is known", () => {
   const texts = [
-    "src/controller/quorum/controller-config.ts",
+    "src/controller/config/controller-config.ts",
     "docs/reference/configuration.md",
     "docs/reference/properties.md",
   ].map((path) => readFileSync(join(ROOT, path), "utf8"));

@@ -1,10 +1,10 @@
 /** Events that a controller handles together. */
 
 import { expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
 import type { ApiRequest } from "../../../../src/controller/api/api.ts";
 import type { NodeEvent } from "../../../../src/controller/node-event.ts";
 import { MAX_BATCH_SIZE } from "../../../../workers/controller/event-batching.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
 import { joinBroker } from "../kafka/requests.ts";
 
 const FIRST_CALL = 1_000_000;

@@ -5,7 +5,7 @@ import { Prng } from "../../../../src/base/prng.ts";
 import { randomUuid } from "../../../../src/base/uuid.ts";
 import { WorkBudget, WorkCost } from "../../../../src/base/work-budget.ts";
 import type { LogRecordJson } from "../../../../src/controller/api/log-record.ts";
-import { ApplyingLog } from "../../../../src/controller/quorum/applying-log.ts";
+import { ApplyingLog } from "../../../../src/controller/metadata/applying-log.ts";
 import {
   type DecodedBatch,
   DecodedBatchCache,

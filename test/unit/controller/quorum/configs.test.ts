@@ -1,9 +1,9 @@
 /** Configs in a cluster: the active controller alters them, and every controller describes them. */
 
 import { expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import type { Stream } from "../../../../harness/controller/stream.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import type { Stream } from "../../../harness/controller/stream.ts";
 import { clusterWithBroker, creation, joinBroker } from "../kafka/requests.ts";
 
 const [TOPIC, BROKER, LOGGER] = [2, 4, 8] as const;

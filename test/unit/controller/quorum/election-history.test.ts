@@ -1,9 +1,9 @@
 /** The history of elections, from the log. */
 import { expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { ElectionHistory } from "../../../../src/controller/quorum/election-history.ts";
 import { encodeControlRecord } from "../../../../src/protocol/control-record.ts";
 import { encodeBatch, readBatch } from "../../../../src/protocol/record-batch.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
 import { MemoryLog } from "../../../support/memory-log.ts";
 
 function elect(log: MemoryLog, leaderId: number, leaderEpoch: number): void {

@@ -2,10 +2,10 @@
 
 import { readFileSync } from "node:fs";
 import { beforeEach, expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import type { Stream } from "../../../../harness/controller/stream.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import type { ResponseOf } from "../../../../src/protocol/apis.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import type { Stream } from "../../../harness/controller/stream.ts";
 import { joinBroker } from "../kafka/requests.ts";
 
 let cluster: Cluster;

@@ -1,16 +1,14 @@
 /** A client with CLUSTER_ACTION sends requests that are small but expensive to answer, or very many. */
 
 import { expect, test, vi } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
-import { METADATA_TOPIC } from "../../../../src/base/metadata-topic.ts";
 import { Prng } from "../../../../src/base/prng.ts";
-import { METADATA_TOPIC_ID, randomUuid } from "../../../../src/base/uuid.ts";
+import { METADATA_TOPIC, METADATA_TOPIC_ID, randomUuid } from "../../../../src/base/uuid.ts";
 import { DEFAULT_UNITS, WorkCost } from "../../../../src/base/work-budget.ts";
-import type { ApiName, RequestInit } from "../../../../src/protocol/apis.ts";
-import { APIS } from "../../../../src/protocol/apis.ts";
+import { APIS, type ApiName, type RequestInit } from "../../../../src/protocol/apis.ts";
 import { withLengthPrefix } from "../../../../src/protocol/frame-splitter.ts";
 import { encodeRequest } from "../../../../src/protocol/request-frame.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
 import { joinBroker, registration } from "../kafka/requests.ts";
 
 const PIPELINED = 150;

@@ -1,18 +1,18 @@
 /** Heartbeats while other operations are interrupted, and while the state trails the log. */
 
 import { describe, expect, it } from "vitest";
-import type { Stream } from "../../../../harness/controller/stream.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import type { Steps } from "../../../../src/base/steps.ts";
 import type { Idempotency } from "../../../../src/controller/api/idempotency.ts";
 import {
+  AclOperation,
   CLUSTER_NAME,
-  Operation,
   Permission,
   ResourceType,
 } from "../../../../src/protocol/acl-vocabulary.ts";
 import { APIS, type ApiName, type RequestInit } from "../../../../src/protocol/apis.ts";
 import { decodeResponse } from "../../../../src/protocol/request-frame.ts";
+import type { Stream } from "../../../harness/controller/stream.ts";
 import { acl, aclFilter } from "../../state/acls/acls.ts";
 import { guardedCluster, HttpClient, joinBroker, verdict } from "../http/http-client.ts";
 import { heartbeat } from "../kafka/requests.ts";
@@ -22,7 +22,7 @@ const CLUSTER_ACTION = acl({
   resourceType: ResourceType.CLUSTER,
   resourceName: CLUSTER_NAME,
   principal: "User:broker",
-  operation: Operation.CLUSTER_ACTION,
+  operation: AclOperation.CLUSTER_ACTION,
 });
 
 /** A sole voter with brokers 101 and 102, whose principal has its permission from an ACL. An event applies few records. */

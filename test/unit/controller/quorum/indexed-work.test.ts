@@ -1,9 +1,9 @@
 /** Searches cost what they find, and can pause where they find nothing. */
 
 import { expect, test } from "vitest";
-import { LargeCluster } from "../../../../harness/controller/large-cluster.ts";
 import { DEFAULT_UNITS } from "../../../../src/base/work-budget.ts";
 import { CommittedLog } from "../../../../src/controller/reads/read-log.ts";
+import { LargeCluster } from "../../../harness/controller/large-cluster.ts";
 import { markedPartitions } from "../../../support/marked-partitions.ts";
 
 function setConfig(cluster: LargeCluster, topic: string | null, name: string, value: string): void {

@@ -1,10 +1,10 @@
 /** Requests whose work exceeds the budget of an event continue in later events. */
 
 import { expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import { METADATA_TOPIC } from "../../../../src/base/metadata-topic.ts";
+import { METADATA_TOPIC } from "../../../../src/base/uuid.ts";
 import type { ApiRequest } from "../../../../src/controller/api/api.ts";
 import { encodeRequest } from "../../../../src/protocol/request-frame.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
 import { joinBroker } from "../kafka/requests.ts";
 
 /** Enough for two or three topics. */

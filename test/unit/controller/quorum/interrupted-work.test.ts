@@ -1,9 +1,9 @@
 /** Operations and the application of records that continue in later events, because the work budget of an event is spent. */
 
 import { describe, expect, it } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
 import type { Steps } from "../../../../src/base/steps.ts";
 import type { ControllerParts } from "../../../../src/controller/controller-parts.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
 import {
   guardedCluster,
   HttpClient,

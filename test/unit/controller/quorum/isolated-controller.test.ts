@@ -1,10 +1,10 @@
 /** A controller that has lost contact with the quorum soon stops accepting access tokens. */
 
 import { beforeEach, describe, expect, it } from "vitest";
-import type { Cluster } from "../../../../harness/controller/cluster.ts";
 import type { ApiReply, Consistency } from "../../../../src/controller/api/api.ts";
 import type { NodeEvent } from "../../../../src/controller/node-event.ts";
-import { Operation } from "../../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
+import type { Cluster } from "../../../harness/controller/cluster.ts";
 import { onCluster } from "../authorization/permission-row.ts";
 import { guardedCluster, HttpClient } from "../http/http-client.ts";
 
@@ -33,7 +33,7 @@ beforeEach(() => {
   cluster = guardedCluster({ controllers: 3 });
   admin = new HttpClient(cluster);
   alice = admin.newClient("User:alice");
-  admin.allow({ ...onCluster(Operation.DESCRIBE), principal: "User:alice" });
+  admin.allow({ ...onCluster(AclOperation.DESCRIBE), principal: "User:alice" });
   follower = cluster.ids.find((id) => id !== admin.target) ?? 0;
   interceptPeers(cluster);
   cluster.run(1000);

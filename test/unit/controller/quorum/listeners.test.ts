@@ -1,15 +1,14 @@
 /** Controllers with two listeners. The simulated network routes by port, so the advertised listeners differ only in their hosts. */
 
 import { expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import { BASE_PORT, ownFormat } from "../../../../harness/controller/cluster-options.ts";
-import { formerControllers } from "../../../../host/transfer/checks.ts";
-import type { ReplayedCopy } from "../../../../host/transfer/replay.ts";
-import { METADATA_TOPIC } from "../../../../src/base/metadata-topic.ts";
-import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
+import { formerControllers } from "../../../../host/restore/checks.ts";
+import type { ReplayedCopy } from "../../../../host/restore/replay.ts";
+import { METADATA_TOPIC, METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
 import { CloneWatch } from "../../../../src/controller/health/clone-watch.ts";
 import { PeerMessages } from "../../../../src/controller/health/peer-messages.ts";
 import { inMetadataTopic } from "../../../../src/raft/metadata-partition.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import { BASE_PORT, ownFormat } from "../../../harness/controller/cluster-options.ts";
 import { followers, quorumOf, request } from "./voter-cluster.ts";
 
 const HOSTS = { QUORUM: "127.0.0.1", SECURE: "secure" };

@@ -1,8 +1,6 @@
 /** Controllers that were formatted alone: static quorums, initial voters, and controllers that learn the voters. */
 
 import { expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import { ownFormat, type VoterSource } from "../../../../harness/controller/cluster-options.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { ZERO_UUID } from "../../../../src/base/uuid.ts";
 import { describeQuorum } from "../../../../src/controller/quorum/quorum-description.ts";
@@ -10,6 +8,8 @@ import { decodeControlRecord } from "../../../../src/protocol/control-record.ts"
 import { readRecords } from "../../../../src/protocol/record-batch.ts";
 import { SqlSnapshotStore } from "../../../../src/raft/storage/snapshot-store.ts";
 import { Snapshots } from "../../../../src/raft/storage/snapshots.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import { ownFormat, type VoterSource } from "../../../harness/controller/cluster-options.ts";
 import { registration } from "../kafka/requests.ts";
 
 const VOTERS = [0, 7, 20];

@@ -1,9 +1,9 @@
 /** The NOT_CONTROLLER responses of each API, as recorded from Kafka 4.4.0. */
 
 import { expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import type { Stream } from "../../../../harness/controller/stream.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import type { Stream } from "../../../harness/controller/stream.ts";
 import { creation, joinBroker } from "../kafka/requests.ts";
 
 const { NOT_CONTROLLER } = ErrorCode;

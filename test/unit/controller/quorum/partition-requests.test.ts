@@ -1,9 +1,9 @@
 /** Partition reassignments and leader elections, requested by clients or started by the controller. */
 
 import { describe, expect, it } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import { LargeCluster } from "../../../../harness/controller/large-cluster.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import { LargeCluster } from "../../../harness/controller/large-cluster.ts";
 import { joinBroker } from "../kafka/requests.ts";
 
 const TOPIC = { name: "t", assignments: [{ partitionIndex: 0, brokerIds: [1, 2] }] };

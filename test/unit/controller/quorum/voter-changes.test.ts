@@ -1,12 +1,11 @@
 /** AddRaftVoter, RemoveRaftVoter and UpdateRaftVoter at controllers that were formatted alone. Calls reach the address that they name. */
 
 import { expect, test } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import { BASE_PORT, ownFormat } from "../../../../harness/controller/cluster-options.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
-import { METADATA_TOPIC } from "../../../../src/base/metadata-topic.ts";
-import { METADATA_TOPIC_ID, ZERO_UUID } from "../../../../src/base/uuid.ts";
+import { METADATA_TOPIC, METADATA_TOPIC_ID, ZERO_UUID } from "../../../../src/base/uuid.ts";
 import { decodeResponse, encodeRequest } from "../../../../src/protocol/request-frame.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import { BASE_PORT, ownFormat } from "../../../harness/controller/cluster-options.ts";
 import { enveloped, registration } from "../kafka/requests.ts";
 import { add, followers, quorumOf, remove, request, votersAt } from "./voter-cluster.ts";
 

@@ -1,8 +1,8 @@
 /** A dynamic quorum of controllers that were formatted alone, and the requests that change its voters. */
 
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import { ownFormat } from "../../../../harness/controller/cluster-options.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import { ownFormat } from "../../../harness/controller/cluster-options.ts";
 
 interface Layout {
   /** The initial voters have the ids from 1 to this one. The others are observers. */

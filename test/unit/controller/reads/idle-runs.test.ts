@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { WorkBudget } from "../../../../src/base/work-budget.ts";
-import { ApplyingLog } from "../../../../src/controller/quorum/applying-log.ts";
+import { ApplyingLog } from "../../../../src/controller/metadata/applying-log.ts";
 import { IdleRuns } from "../../../../src/controller/reads/idle-runs.ts";
 import { CommittedLog } from "../../../../src/controller/reads/read-log.ts";
 import { causeRecord } from "../../../../src/protocol/batch-cause.ts";

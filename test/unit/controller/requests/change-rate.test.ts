@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { RATE } from "../../../../src/limits/limits.ts";
-import { Operation } from "../../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
 import { acl } from "../../state/acls/acls.ts";
 import { guardedCluster, HttpClient, joinBroker, verdict } from "../http/http-client.ts";
 import { creation } from "../kafka/requests.ts";
@@ -22,7 +22,7 @@ function started() {
   joinBroker(cluster, admin.target);
   const [alice, bob] = [admin.newClient("User:alice"), admin.newClient("User:bob")];
   for (const principal of ["User:alice", "User:bob"])
-    admin.allow(acl({ principal, resourceName: "*", operation: Operation.ALL }));
+    admin.allow(acl({ principal, resourceName: "*", operation: AclOperation.ALL }));
   const post = ({ sender }: HttpClient, name: string) =>
     cluster.call(1, { kind: "write", api: "createTopics", body: creation(name), sender });
   const delayed = () => cluster.parts(1).metrics.exceededLimits["change-rate"];

@@ -1,11 +1,11 @@
 /** The mechanisms of SASL on a controller listener, and the principals that result. */
 
 import { describe, expect, test } from "vitest";
-import type { Stream } from "../../../../harness/controller/stream.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { tokenText } from "../../../../src/controller/api/access-token-text.ts";
 import { ConnectionRank } from "../../../../src/limits/connection-limit.ts";
 import type { RequestInit } from "../../../../src/protocol/apis.ts";
+import type { Stream } from "../../../harness/controller/stream.ts";
 import { HttpClient, hashOf } from "../http/http-client.ts";
 import { HOST, plain, SecuredCluster, SOFTWARE, scram, upserting } from "./secured-cluster.ts";
 

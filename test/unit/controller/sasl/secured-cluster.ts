@@ -2,15 +2,15 @@
 
 import { pbkdf2Sync } from "node:crypto";
 import { bytesToHex } from "@noble/hashes/utils.js";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import type { Stream } from "../../../../harness/controller/stream.ts";
 import type { BootstrapCredential } from "../../../../src/controller/api/format-document.ts";
-import { STANDARD_AUTHORIZER } from "../../../../src/controller/quorum/controller-config.ts";
+import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
 import type { RequestInit, ResponseOf } from "../../../../src/protocol/apis.ts";
 import { decodeResponse } from "../../../../src/protocol/request-frame.ts";
 import { SCRAM_ALGORITHMS, type ScramMechanism } from "../../../../src/protocol/sasl/mechanisms.ts";
 import { type SaslLogin, saslClient } from "../../../../src/protocol/sasl/sasl-client.ts";
 import { keysOf } from "../../../../src/protocol/sasl/scram-proofs.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import type { Stream } from "../../../harness/controller/stream.ts";
 import { ADMIN, hashOf } from "../http/http-client.ts";
 
 export const HOST = "10.0.0.1";

@@ -1,15 +1,15 @@
 /** Which connections of a controller listener can act as a voter, and how they are served. */
 
 import { expect, test } from "vitest";
-import type { Stream } from "../../../../harness/controller/stream.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
 import { tokenText } from "../../../../src/controller/api/access-token-text.ts";
 import { ConnectionRank } from "../../../../src/limits/connection-limit.ts";
-import { Operation } from "../../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { RequestInit } from "../../../../src/protocol/apis.ts";
 import { decodeResponse, encodeRequest } from "../../../../src/protocol/request-frame.ts";
 import { inMetadataTopic } from "../../../../src/raft/metadata-partition.ts";
+import type { Stream } from "../../../harness/controller/stream.ts";
 import { onCluster, principalBytes } from "../authorization/permission-row.ts";
 import { HttpClient, hashOf } from "../http/http-client.ts";
 import { enveloped } from "../kafka/requests.ts";
@@ -127,7 +127,7 @@ test("before a leader is known, super.users and an ACL in the log allow a voter,
   ]);
   cluster.start(2);
   new HttpClient(cluster).allow({
-    ...onCluster(Operation.CLUSTER_ACTION),
+    ...onCluster(AclOperation.CLUSTER_ACTION),
     principal: "User:alice",
   });
   expect(errorsAlone("alice")).toEqual(all(0));

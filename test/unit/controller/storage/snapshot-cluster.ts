@@ -1,11 +1,11 @@
 /** A cluster with broker 101 for the tests of snapshots and cleaning. */
 
 import { expect } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
-import type { Stream } from "../../../../harness/controller/stream.ts";
-import { METADATA_TOPIC } from "../../../../src/base/metadata-topic.ts";
+import { METADATA_TOPIC } from "../../../../src/base/uuid.ts";
 import type { SnapshotAction, StorageFacts } from "../../../../src/controller/api/snapshots.ts";
 import type { Snapshot, SnapshotId } from "../../../../src/raft/storage/snapshot-store.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import type { Stream } from "../../../harness/controller/stream.ts";
 import { creation, fetchFrom, joinBroker } from "../kafka/requests.ts";
 
 /** Everything before the latest snapshot is deleted within 300 ms. */

@@ -60,7 +60,7 @@ test("a leader whose build diverges stops repairing, reports that, and hands ove
   const { active } = cluster;
   cluster.faulty.add(active);
   cluster.setConfig();
-  cluster.parts(active).maintenance.verifySoon();
+  cluster.parts(active).storageTasks.verifySoon();
   cluster.run(60_000);
   expect(namesOf(cluster.events(...REPAIRS))).toEqual(REPAIRS);
   expect(cluster.faultsOf(active)).toEqual(["state-diverged"]);

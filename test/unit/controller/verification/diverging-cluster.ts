@@ -57,11 +57,11 @@ export class DivergingCluster extends SnapshotCluster {
 
   /** Has a controller write a snapshot of its state, and with it the buffered rows. */
   snapshotAt(id: number): void {
-    const { maintenance, metadata } = this.parts(id);
-    maintenance.generator.request(metadata.committedEndOffset);
+    const { storageTasks, metadata } = this.parts(id);
+    storageTasks.generator.request(metadata.committedEndOffset);
     this.deliver(id, { kind: "tick" });
     this.run(10);
-    expect(maintenance.snapshots.latest?.endOffset).toBe(metadata.committedEndOffset);
+    expect(storageTasks.snapshots.latest?.endOffset).toBe(metadata.committedEndOffset);
   }
 
   /** The value of the config at each controller. */

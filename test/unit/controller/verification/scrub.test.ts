@@ -1,6 +1,6 @@
 import { expect, test, vi } from "vitest";
-import { Cluster } from "../../../../harness/controller/cluster.ts";
 import { SqlLog } from "../../../../src/raft/storage/sql-log.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
 import { DivergingCluster } from "./diverging-cluster.ts";
 
 const FAULTS = ["state-damaged", "log-damaged", "storage-lost"];
@@ -61,7 +61,7 @@ test("the scrub begins five seconds after a start, and at once on request", () =
   expect(cluster.events("scrub-finished")).toHaveLength(0);
   cluster.run(1000);
   expect(cluster.events("scrub-finished", "states-compared")).toHaveLength(2);
-  cluster.parts(cluster.follower).maintenance.verifySoon();
+  cluster.parts(cluster.follower).storageTasks.verifySoon();
   cluster.run(100);
   expect(cluster.events("scrub-finished", "states-compared")).toHaveLength(4);
 });
@@ -77,14 +77,14 @@ test("a sole voter has no deadline for the next scrub, and begins it with a late
   const cluster = new Cluster({ seed: 1, controllers: 1 });
   cluster.format();
   cluster.start(1);
-  const { maintenance } = cluster.parts(1);
+  const { storageTasks } = cluster.parts(1);
   const passes = () => cluster.logged.filter(({ event }) => event === "scrub-finished").length;
   cluster.run(10_000);
-  expect([passes(), maintenance.nextDeadlineMs()]).toEqual([1, Number.POSITIVE_INFINITY]);
+  expect([passes(), storageTasks.nextDeadlineMs()]).toEqual([1, Number.POSITIVE_INFINITY]);
   cluster.nowMs += DAY_MS;
   cluster.status(1);
   cluster.run(10_000);
-  expect([passes(), maintenance.nextDeadlineMs()]).toEqual([2, Number.POSITIVE_INFINITY]);
+  expect([passes(), storageTasks.nextDeadlineMs()]).toEqual([2, Number.POSITIVE_INFINITY]);
 });
 
 test("a sole voter with a damaged log reports that once, and keeps serving", () => {

@@ -1,7 +1,7 @@
 /** The difference between two offsets, compared with the difference between their images. */
 
 import { beforeAll, expect, test } from "vitest";
-import { itemOf } from "../../../../src/client/sentences/changes.ts";
+import { itemOf } from "../../../../client/sentences/changes.ts";
 import { isLongRun } from "../../../layers.ts";
 import { type Incident, incident, offsetOf } from "./incident.ts";
 

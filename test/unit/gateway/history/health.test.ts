@@ -1,8 +1,8 @@
 /** Counts, partitions by state, heartbeats, elections, and the quorum without a leader. */
 
 import { expect, test, vi } from "vitest";
-import { allowRoles } from "../../../../cli/command/acl.ts";
-import type { ListedPartitionState } from "../../../../src/client/areas/partitions.ts";
+import { allowRoles } from "../../../../cli/access/acl.ts";
+import type { ListedPartitionState } from "../../../../client/areas/partitions.ts";
 import { liveClient } from "../../client/live-client.ts";
 import { LiveGateway } from "../live-gateway.ts";
 import { incident } from "./incident.ts";

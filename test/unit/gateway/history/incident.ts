@@ -1,7 +1,7 @@
 /** A cluster in which a broker has failed, for the tests of the history. */
 
+import type { ApiResponse } from "../../../../client/quorate-client.ts";
 import { present } from "../../../../src/base/assert.ts";
-import type { ApiResponse } from "../../../../src/client/quorate-client.ts";
 import { liveClient } from "../../client/live-client.ts";
 import { LiveGateway, WITH_AUTHORIZER, WITH_DELEGATION_TOKENS } from "../live-gateway.ts";
 

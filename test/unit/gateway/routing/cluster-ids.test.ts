@@ -1,7 +1,7 @@
 /** A cluster id is any string, and a node id any non-negative int32. */
 
 import { expect, test } from "vitest";
-import { clusterPath } from "../../../../src/client/http/cluster-path.ts";
+import { clusterPath } from "../../../../client/http/cluster-path.ts";
 import { liveClient } from "../../client/live-client.ts";
 import { LiveGateway } from "../live-gateway.ts";
 

@@ -7,7 +7,7 @@ import { complete, mapSteps } from "../../../../src/base/steps.ts";
 import { DEFAULT_UNITS } from "../../../../src/base/work-budget.ts";
 import { readAcls } from "../../../../src/controller/reads/read-lists.ts";
 import {
-  Operation,
+  AclOperation,
   PatternType,
   Permission,
   ResourceType,
@@ -61,12 +61,12 @@ test.each([
   ["principals", principals, { principal: "User:7" }],
   ["hosts", hosts, { host: hostOf(7) }],
 ])("CreateAcls finds a duplicate without reading the other %s of a pattern", (_, state, own) => {
-  const creations = [acl(own), acl({ ...own, operation: Operation.WRITE })];
+  const creations = [acl(own), acl({ ...own, operation: AclOperation.WRITE })];
   const context = { ...ENABLED, prng: Prng.fromNumber(1) };
   const { result, units } = countedWork(state, (view) =>
     decideCreateAcls({ creations }, view, context),
   );
-  expect(result.records).toMatchObject([{ data: { operation: Operation.WRITE } }]);
+  expect(result.records).toMatchObject([{ data: { operation: AclOperation.WRITE } }]);
   expect(units).toBeLessThan(30);
 });
 
@@ -76,7 +76,7 @@ test.each([
 ])("the authorizer does not read the other %s of a pattern", (_, state, principal) => {
   const settings = { superUsers: new Set<string>(), allowEveryoneIfNoAclFound: true };
   const action = {
-    operation: Operation.READ,
+    operation: AclOperation.READ,
     resourceType: ResourceType.TOPIC,
     resourceName: "orders",
   };
@@ -99,7 +99,7 @@ test("the authorizer finds the wildcard principal and CIDR blocks among many ACL
   ]).view();
   const settings = { superUsers: new Set<string>(), allowEveryoneIfNoAclFound: false };
   const action = {
-    operation: Operation.READ,
+    operation: AclOperation.READ,
     resourceType: ResourceType.TOPIC,
     resourceName: "orders",
   };
@@ -185,7 +185,7 @@ test("the authorizer does not read the ACLs with a long common prefix again for 
     Array.from({ length: 17 }, (_, i) => acl({ ...own, principal: `User:${i}` })),
   );
   const settings = { superUsers: new Set<string>(), allowEveryoneIfNoAclFound: false };
-  const action = { operation: Operation.READ, resourceType: ResourceType.TOPIC, resourceName };
+  const action = { operation: AclOperation.READ, resourceType: ResourceType.TOPIC, resourceName };
   const { result, units } = countedWork(state, (view) =>
     mapSteps(["User:7", "User:other"], (principal) =>
       allows(decidingRule(view, settings, { principal, host: "10.0.0.1" }, action)),
@@ -199,7 +199,7 @@ test("the authorizer does not read the CIDR blocks of a pattern again for a furt
   const blocks = Array.from({ length: 200 }, (_, i) => acl({ host: `${hostOf(i)}/32` }));
   const state = stateWithAcls(blocks);
   const settings = { superUsers: new Set<string>(), allowEveryoneIfNoAclFound: false };
-  const action = { operation: Operation.READ, resourceType: ResourceType.TOPIC };
+  const action = { operation: AclOperation.READ, resourceType: ResourceType.TOPIC };
   const { result, units } = countedWork(state, (view) =>
     mapSteps([7, 8, 9, 300], (i) => {
       const requester = { principal: "User:alice", host: hostOf(i) };

@@ -1,15 +1,15 @@
 /** Builds ACLs for tests. Omitted fields make an ALLOW of READ on a literal topic for User:alice from any host. */
 
-import type { Cluster } from "../../../../harness/controller/cluster.ts";
 import { Prng } from "../../../../src/base/prng.ts";
 import { randomUuid } from "../../../../src/base/uuid.ts";
 import {
-  Operation,
+  AclOperation,
   PatternType,
   Permission,
   ResourceType,
 } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { RequestOf } from "../../../../src/protocol/apis.ts";
+import type { Cluster } from "../../../harness/controller/cluster.ts";
 import { clusterState } from "../cluster-state.ts";
 import { record, type StateUnderTest } from "../records.ts";
 
@@ -23,7 +23,7 @@ export function acl(changes: Partial<Creation> = {}): Creation {
     resourcePatternType: PatternType.LITERAL,
     principal: "User:alice",
     host: "*",
-    operation: Operation.READ,
+    operation: AclOperation.READ,
     permissionType: Permission.ALLOW,
     ...changes,
   };
@@ -37,7 +37,7 @@ export function aclFilter(changes: Partial<Filter> = {}): Filter {
     patternTypeFilter: PatternType.ANY,
     principalFilter: null,
     hostFilter: null,
-    operation: Operation.ANY,
+    operation: AclOperation.ANY,
     permissionType: Permission.ANY,
     ...changes,
   };

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { Prng } from "../../../../src/base/prng.ts";
 import { complete } from "../../../../src/base/steps.ts";
 import {
-  Operation,
+  AclOperation,
   PatternType,
   Permission,
   ResourceType,
@@ -14,7 +14,7 @@ import { allows, decidingRule } from "../../../../src/state/acls/standard-author
 import { acl, stateWithAcls } from "./acls.ts";
 
 const ALICE = { principal: "User:alice", host: "10.0.0.1" };
-const { DESCRIBE } = Operation;
+const { DESCRIBE } = AclOperation;
 const longer = (names: string[]) =>
   names.flatMap((name) => [..."-.Z_z"].map((last) => name + last));
 const SHORT = longer(["", ...longer([""])]);
@@ -34,7 +34,7 @@ test.each([false, true])(
           resourcePatternType: pick(PatternType.LITERAL, PatternType.PREFIXED),
           principal: pick("User:alice", "User:bob", "User:*"),
           host: pick("*", "10.0.0.1", "10.0.0.2"),
-          operation: pick(DESCRIBE, Operation.READ, Operation.ALL),
+          operation: pick(DESCRIBE, AclOperation.READ, AclOperation.ALL),
           permissionType: pick(Permission.ALLOW, Permission.DENY),
         }),
       );

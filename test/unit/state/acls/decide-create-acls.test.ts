@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { Prng } from "../../../../src/base/prng.ts";
 import {
-  Operation,
+  AclOperation,
   PatternType,
   Permission,
   ResourceType,
@@ -44,11 +44,11 @@ describe("CreateAcls", () => {
 
   it("CreateAcls adds an ACL once, even if the request repeats it or it exists already", () => {
     const there = acl({ resourceName: "there" });
-    const other = acl({ resourceName: "there", operation: Operation.WRITE });
+    const other = acl({ resourceName: "there", operation: AclOperation.WRITE });
     const { records, response } = decide([acl(), there, acl(), other], stateWithAcls([there]));
     expect(records.map(({ data }) => data)).toMatchObject([
       { resourceName: "orders" },
-      { resourceName: "there", operation: Operation.WRITE },
+      { resourceName: "there", operation: AclOperation.WRITE },
     ]);
     expect(response).toEqual({ results: [{}, {}, {}, {}] });
   });
@@ -60,7 +60,7 @@ describe("CreateAcls", () => {
       acl({ resourcePatternType: PatternType.PREFIXED }),
       acl({ principal: "User:alic" }),
       acl({ host: "10.0.0.1" }),
-      acl({ operation: Operation.ALL }),
+      acl({ operation: AclOperation.ALL }),
       acl({ permissionType: Permission.DENY }),
     ];
     expect(decide(others, stateWithAcls([acl()])).records).toHaveLength(others.length);
@@ -68,7 +68,7 @@ describe("CreateAcls", () => {
 
   it("CreateAcls accepts operations that the resource type does not support, and unknown resource names", () => {
     const odd = [
-      acl({ operation: Operation.TWO_PHASE_COMMIT }),
+      acl({ operation: AclOperation.TWO_PHASE_COMMIT }),
       acl({ principal: ":" }),
       acl({ host: "nowhere" }),
       acl({ resourceName: "*", resourcePatternType: PatternType.PREFIXED }),
@@ -150,7 +150,7 @@ describe("CreateAcls refuses the whole request", () => {
     ["any resource type", { resourceType: ResourceType.ANY }],
     ["any pattern type", { resourcePatternType: PatternType.ANY }],
     ["the pattern type MATCH", { resourcePatternType: PatternType.MATCH }],
-    ["any operation", { operation: Operation.ANY }],
+    ["any operation", { operation: AclOperation.ANY }],
     ["any permission", { permissionType: Permission.ANY }],
   ])("CreateAcls refuses the whole request when one ACL is a filter: %s", (_what, changes) => {
     const { records, response } = decide([acl(), acl({ resourceName: "", ...changes })]);

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
-import { Operation } from "../../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
 import { decideDeleteAcls } from "../decisions.ts";
 import { acl, aclFilter, type Filter, stateWithAcls } from "./acls.ts";
 
@@ -51,7 +51,7 @@ describe("DeleteAcls refuses a single filter", () => {
         aclFilter({ patternTypeFilter: 99 }),
         aclFilter({ operation: 99 }),
         aclFilter({ permissionType: 99 }),
-        aclFilter({ operation: Operation.READ }),
+        aclFilter({ operation: AclOperation.READ }),
       ],
       stateWithAcls([acl()]),
     );

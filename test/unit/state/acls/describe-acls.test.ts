@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { complete } from "../../../../src/base/steps.ts";
 import {
-  Operation,
+  AclOperation,
   PatternType,
   Permission,
   ResourceType,
@@ -15,7 +15,7 @@ const { LITERAL, PREFIXED, MATCH, ANY } = PatternType;
 
 const ENTRIES = [
   acl({ resourceName: "foo" }),
-  acl({ resourceName: "foo", operation: Operation.WRITE }),
+  acl({ resourceName: "foo", operation: AclOperation.WRITE }),
   acl({ resourceName: "foo", resourcePatternType: PREFIXED }),
   acl({ resourceName: "fo", resourcePatternType: PREFIXED }),
   acl({ resourceName: "food" }),
@@ -59,7 +59,7 @@ describe("DescribeAcls filters", () => {
   it("DescribeAcls filters by principal, host, operation and permission type", () => {
     expect(described({ principalFilter: "User:bob" })).toEqual(["2 * 1"]);
     expect(described({ hostFilter: "10.0.0.1" })).toEqual(["2 bar 1"]);
-    expect(described({ operation: Operation.WRITE })).toEqual(["2 foo 1"]);
+    expect(described({ operation: AclOperation.WRITE })).toEqual(["2 foo 1"]);
     expect(described({ permissionType: Permission.DENY })).toEqual(["3 foo 1"]);
   });
 

@@ -5,7 +5,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
-  Operation,
+  AclOperation,
   PatternType,
   Permission,
   ResourceType,
@@ -38,13 +38,13 @@ function isAllowedByModel(
   );
   const hasAcl = (permission: number, operations: readonly number[]) =>
     matching.some((acl) => acl.permissionType === permission && operations.includes(acl.operation));
-  if (hasAcl(Permission.DENY, [operation, Operation.ALL])) return false;
-  const { READ, WRITE, DELETE, ALTER, DESCRIBE, ALTER_CONFIGS, DESCRIBE_CONFIGS } = Operation;
+  if (hasAcl(Permission.DENY, [operation, AclOperation.ALL])) return false;
+  const { READ, WRITE, DELETE, ALTER, DESCRIBE, ALTER_CONFIGS, DESCRIBE_CONFIGS } = AclOperation;
   const impliedBy: Record<number, number[]> = {
     [DESCRIBE]: [READ, WRITE, DELETE, ALTER],
     [DESCRIBE_CONFIGS]: [ALTER_CONFIGS],
   };
-  const allowing = [operation, Operation.ALL, ...(impliedBy[operation] ?? [])];
+  const allowing = [operation, AclOperation.ALL, ...(impliedBy[operation] ?? [])];
   if (hasAcl(Permission.ALLOW, allowing)) return true;
   return covering.length === 0 && settings.allowEveryoneIfNoAclFound;
 }
@@ -55,7 +55,7 @@ const resourceName = fc.oneof(
 );
 const principal = fc.constantFrom("User:a", "User:b", "User:*", "Group:a");
 const host = fc.constantFrom("*", "10.0.0.1", "10.0.0.2");
-const operation = fc.constantFrom(...Object.values(Operation).filter((one) => one > 1));
+const operation = fc.constantFrom(...Object.values(AclOperation).filter((one) => one > 1));
 const resourceType = fc.constantFrom(ResourceType.TOPIC, ResourceType.GROUP);
 
 const creation: fc.Arbitrary<Creation> = fc.record({

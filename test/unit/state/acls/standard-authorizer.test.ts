@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import {
-  Operation,
+  AclOperation,
   PatternType,
   Permission,
   ResourceType,
@@ -11,7 +11,7 @@ import { allows, decidingRule, ruleText } from "../../../../src/state/acls/stand
 import { acl, type Creation, stateWithAcls } from "./acls.ts";
 
 const { READ, WRITE, DELETE, ALTER, DESCRIBE, CREATE, DESCRIBE_CONFIGS, ALTER_CONFIGS, ALL } =
-  Operation;
+  AclOperation;
 const { DENY } = Permission;
 const { PREFIXED } = PatternType;
 

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { Prng } from "../../../../src/base/prng.ts";
 import { isUuid } from "../../../../src/base/uuid.ts";
-import { Operation, ResourceType } from "../../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation, ResourceType } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { RequestOf } from "../../../../src/protocol/apis.ts";
 import {
   type CreateTokenContext,
@@ -180,7 +180,7 @@ describe("CreateDelegationToken", () => {
     const { records, response } = decide(CAROL, { authorize });
     expect(requested).toEqual([
       {
-        operation: Operation.CREATE_TOKENS,
+        operation: AclOperation.CREATE_TOKENS,
         resourceType: ResourceType.USER,
         resourceName: "User:carol",
       },

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
-import { Operation, ResourceType } from "../../../../src/protocol/acl-vocabulary.ts";
+import { AclOperation, ResourceType } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { AuthorizedAction } from "../../../../src/state/acls/authorizer.ts";
 import type { DescribeTokensContext } from "../../../../src/state/credentials/describe-delegation-tokens.ts";
 import { TokenHmacs } from "../../../../src/state/credentials/token-hmacs.ts";
@@ -68,12 +68,12 @@ describe("DescribeDelegationToken", () => {
 
   it("DescribeDelegationToken returns tokens for which the principal has a permission on the token or its owner", () => {
     const byId = granting({
-      operation: Operation.DESCRIBE,
+      operation: AclOperation.DESCRIBE,
       resourceType: ResourceType.DELEGATION_TOKEN,
       resourceName: "token-of-carol",
     });
     const byOwner = granting({
-      operation: Operation.DESCRIBE_TOKENS,
+      operation: AclOperation.DESCRIBE_TOKENS,
       resourceType: ResourceType.USER,
       resourceName: "User:carol",
     });

@@ -2,12 +2,12 @@
 
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
-import { makeTestFolder } from "../../../../harness/kafka/test-folder.ts";
 import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { DamageError } from "../../../../src/base/damage-error.ts";
 import { MAX_ROW_BYTES } from "../../../../src/base/row-overflow.ts";
 import { discardState, IN_ROW_BYTES } from "../../../../src/state/table/sql-state-end.ts";
 import { SqlVersionedStore } from "../../../../src/state/table/sql-versioned-store.ts";
+import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { isLongRun } from "../../../layers.ts";
 import { pruneAll } from "../../../support/memory-versioned-store.ts";
 import { runTrial } from "./damaged-table.ts";

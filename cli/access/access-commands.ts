@@ -1,0 +1,99 @@
+// `quorate token` and `quorate acl`: their arguments.
+
+import type { Command } from "commander";
+import type { QuorateClient } from "../../client/quorate-client.ts";
+import { firstTokenText } from "../../host/storage/secrets/first-token.ts";
+import { addValue, integerOf } from "../command/arguments.ts";
+import { addClientCommand, run } from "../command/client-command.ts";
+import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
+import { show } from "../command/output.ts";
+import { aclsOf, allowRoles, listAcls, type Roles, removeRoles } from "./acl.ts";
+import { createToken, listTokens, revokeToken, rotateToken } from "./token.ts";
+
+interface CreateOptions {
+  readonly principal?: string;
+  readonly description?: string;
+  readonly expiresIn?: number;
+}
+
+export function addAccessCommands(program: Command): void {
+  addTokenCommands(program);
+  const acl = program.command("acl").description("grant and remove roles, list ACLs");
+  const add = (name: string, description: string): Command =>
+    addClientCommand(acl, `${name} <principal>`, description)
+      .option("--read-only", "read all metadata, including the decoded log; no messages")
+      .option("--monitor", "describe the cluster and read its metrics")
+      .option("--create-prefix <prefix>", "create and describe topics with this prefix", addValue)
+      .option("--manage-prefix <prefix>", "also change and delete them", addValue);
+  add("allow", "grant roles to a principal, such as User:bob").action(run(allowRoles));
+  add("remove", "remove the ACLs of roles from a principal")
+    .addOption(yesOption())
+    .action(run(remove));
+  addClientCommand(acl, "list [principal]", "list ACLs").action(run(listAcls));
+}
+
+async function remove(client: QuorateClient, principal: string, options: Roles & ConfirmOptions) {
+  const operations = new Set(aclsOf(principal, options).map(({ operation }) => operation));
+  await confirm(
+    options,
+    `This removes the ACLs of these roles (${[...operations].join(", ")}) from ${principal}, also those that its other roles share.`,
+  );
+  return removeRoles(client, principal, options);
+}
+
+async function revoke(client: QuorateClient, id: string, options: ConfirmOptions) {
+  if (!options.yes) {
+    const { principal } = (await client.accessTokens.get(id)).value;
+    await confirm(options, `This revokes access token ${id} of ${principal} for good.`);
+  }
+  return revokeToken(client, id);
+}
+
+function addTokenCommands(program: Command): void {
+  const token = program
+    .command("token")
+    .description("create, list, rotate and revoke access tokens");
+  addClientCommand(token, "create", "create an access token and print it")
+    .option(
+      "--principal <name>",
+      "principal, such as User:alice, or Broker:<name> for a bridge (default: your own)",
+    )
+    .option("--description <text>", "description, shown by `token list`")
+    .option("--expires-in <seconds>", "lifetime in seconds (default: unlimited)", integerOf)
+    .action(
+      run((client, { principal, description, expiresIn }: CreateOptions) =>
+        createToken(client, { principal, description, expires_in_seconds: expiresIn }),
+      ),
+    );
+  token
+    .command("first")
+    .description(
+      "print the administrator's token that `quorate format` derives from BOOTSTRAP_TOKEN",
+    )
+    .requiredOption("-t, --cluster-id <id>", "cluster id")
+    .action(async ({ clusterId }: { readonly clusterId: string }) => {
+      const text = await firstTokenText(clusterId);
+      show({ value: { access_token: text }, lines: [text] });
+    });
+  addClientCommand(token, "list", "list access tokens, without their secrets").action(
+    run(listTokens),
+  );
+  addClientCommand(
+    token,
+    "rotate <token-id>",
+    "replace the secret of an access token, and print the new token",
+  )
+    .option(
+      "--overlap <seconds>",
+      "seconds the old secret stays valid (default: 0; required for a bridge)",
+      integerOf,
+    )
+    .action(
+      run((client, id: string, { overlap }: { overlap?: number }) =>
+        rotateToken(client, id, overlap),
+      ),
+    );
+  addClientCommand(token, "revoke <token-id>", "revoke an access token")
+    .addOption(yesOption())
+    .action(run(revoke));
+}

@@ -1,0 +1,107 @@
+// `quorate acl`: grants and removes the ACLs of common roles.
+
+import type { AclEntry } from "../../client/areas/acls.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
+import { CLUSTER_NAME, WILDCARD } from "../../src/protocol/acl-vocabulary.ts";
+import { checkPrincipal } from "../command/arguments.ts";
+import { usageError } from "../command/exit-status.ts";
+import { listOutput, type Output } from "../command/output.ts";
+
+/** Each option is a role. They can be combined. */
+export interface Roles {
+  readonly readOnly?: boolean;
+  readonly monitor?: boolean;
+  readonly createPrefix?: readonly string[];
+  readonly managePrefix?: readonly string[];
+}
+
+type Operation = AclEntry["operation"];
+
+const DESCRIBE: readonly Operation[] = ["DESCRIBE", "DESCRIBE_CONFIGS"];
+const CREATE: readonly Operation[] = ["CREATE", ...DESCRIBE];
+const MANAGE: readonly Operation[] = [...CREATE, "ALTER", "ALTER_CONFIGS", "DELETE"];
+
+/** Creates the ACLs of the roles in one change. */
+export async function allowRoles(
+  client: QuorateClient,
+  principal: string,
+  roles: Roles,
+): Promise<Output> {
+  const acls = aclsOf(principal, roles);
+  const { value: failures } = await client.acls.createMany(acls);
+  if (failures.length > 0) throw new Error(failures[0]?.message);
+  return aclTable(acls);
+}
+
+/** Deletes the ACLs of the roles, also those that another role shares. */
+export async function removeRoles(
+  client: QuorateClient,
+  principal: string,
+  roles: Roles,
+): Promise<Output> {
+  const removed: AclEntry[] = [];
+  for (const acl of aclsOf(principal, roles))
+    removed.push(...(await client.acls.delete(acl)).value.data);
+  const output = aclTable(removed, `${principal} has none of these ACLs.`);
+  return removed.length === 0 ? output : { ...output, lines: ["Removed:", ...output.lines] };
+}
+
+/** The ACLs of one principal, or all. */
+export async function listAcls(client: QuorateClient, principal?: string): Promise<Output> {
+  return aclTable(await client.acls.search({ principal }).all());
+}
+
+/** Throws for an invalid principal or prefix, and without a role. */
+export function aclsOf(
+  principal: string,
+  { readOnly, monitor, createPrefix = [], managePrefix = [] }: Roles,
+): AclEntry[] {
+  checkPrincipal(principal);
+  const invalid = [...createPrefix, ...managePrefix].find((prefix) => !/^[\w.-]+$/.test(prefix));
+  if (invalid !== undefined)
+    throw usageError(
+      `Invalid prefix "${invalid}". Allowed: letters, digits, ".", "_" and "-", without a wildcard.`,
+    );
+  const acls: AclEntry[] = [];
+  const allow = (
+    operations: readonly Operation[],
+    type: AclEntry["resource_type"],
+    name: string,
+  ): void => {
+    const isPrefix = type === "TOPIC" && name !== WILDCARD;
+    const pattern = {
+      resource_type: type,
+      resource_name: name,
+      pattern_type: isPrefix ? "PREFIXED" : "LITERAL",
+    } as const;
+    for (const operation of operations)
+      acls.push({ ...pattern, principal, host: WILDCARD, operation, permission: "ALLOW" });
+  };
+  if (readOnly) {
+    allow(["READ", ...DESCRIBE], "CLUSTER", CLUSTER_NAME);
+    allow(DESCRIBE, "TOPIC", WILDCARD);
+    allow(DESCRIBE, "GROUP", WILDCARD);
+  } else if (monitor) allow(["DESCRIBE"], "CLUSTER", CLUSTER_NAME);
+  for (const prefix of createPrefix) allow(CREATE, "TOPIC", prefix);
+  for (const prefix of managePrefix) allow(MANAGE, "TOPIC", prefix);
+  if (acls.length > 0) return acls;
+  throw usageError(
+    "A role is required: --read-only, --monitor, --create-prefix or --manage-prefix.",
+  );
+}
+
+function aclTable(acls: readonly AclEntry[], ifEmpty = "No ACLs."): Output {
+  return listOutput(
+    acls,
+    {
+      PRINCIPAL: (acl) => acl.principal,
+      PERMISSION: (acl) => acl.permission,
+      OPERATION: (acl) => acl.operation,
+      RESOURCE: (acl) => acl.resource_type,
+      PATTERN: (acl) => acl.pattern_type,
+      NAME: (acl) => acl.resource_name,
+      HOST: (acl) => acl.host,
+    },
+    ifEmpty,
+  );
+}

@@ -1,0 +1,98 @@
+// `quorate token`: access tokens. Only the token itself goes to stdout, so that a script can assign it to a variable.
+
+import type {
+  CreateAccessTokenRequest,
+  KafkaAccessTokenShown,
+} from "../../client/generated/types.ts";
+import { QuorateError } from "../../client/http/quorate-error.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
+import { isBrokerPrincipal } from "../../src/controller/authorization/broker-principal.ts";
+import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/config/administrator.ts";
+import { checkPrincipal } from "../command/arguments.ts";
+import { usageError } from "../command/exit-status.ts";
+import { listOutput, type Output } from "../command/output.ts";
+
+export async function createToken(
+  client: QuorateClient,
+  token: CreateAccessTokenRequest,
+): Promise<Output> {
+  if (token.principal !== undefined) checkPrincipal(token.principal);
+  const { value } = await client.accessTokens.create(token);
+  const { token_id: id, principal } = value;
+  const { notes = [], ...output } = outputOf(
+    value,
+    `Created access token ${id} of ${principal}, ${validityOf(value)}.`,
+  );
+  return { ...output, notes: [...notes, ...(await permissionNotes(client, principal))] };
+}
+
+/** Never throws: the token exists by now, and must be printed. */
+async function permissionNotes(client: QuorateClient, principal: string): Promise<string[]> {
+  if (isBrokerPrincipal(principal) || principal === DEFAULT_ADMIN_PRINCIPAL) return [];
+  try {
+    const acls = await client.acls.search({ principal }).all();
+    return acls.length > 0
+      ? []
+      : [
+          `No ACL names ${principal}. Unless it is a super user, grant a role with \`quorate acl allow\`.`,
+        ];
+  } catch (error) {
+    const hasNoAuthorizer = error instanceof QuorateError && error.errorCode === 40002;
+    return hasNoAuthorizer
+      ? [
+          "Warning: this token has all permissions, because the cluster has no authorizer. See docs/operating/access-control.md.",
+        ]
+      : [];
+  }
+}
+
+export async function rotateToken(
+  client: QuorateClient,
+  tokenId: string,
+  givenSeconds: number | undefined,
+): Promise<Output> {
+  if (
+    givenSeconds === undefined &&
+    isBrokerPrincipal((await client.accessTokens.get(tokenId)).value.principal)
+  ) {
+    throw usageError(
+      "Bridges use this token, and their brokers would be fenced. Pass --overlap with the seconds you need to give every bridge the new one.",
+    );
+  }
+  const overlapSeconds = givenSeconds ?? 0;
+  const { value } = await client.accessTokens.rotate(tokenId, { overlap_seconds: overlapSeconds });
+  const overlap = `The old secret stays valid for ${overlapSeconds} s. Replace it everywhere: its use after that revokes the token.`;
+  return outputOf(value, `Rotated access token ${tokenId}. ${overlap}`);
+}
+
+function outputOf(value: KafkaAccessTokenShown, note: string): Output {
+  return { value, lines: [value.access_token], notes: [note, "The token is shown only once."] };
+}
+
+export async function revokeToken(client: QuorateClient, tokenId: string): Promise<Output> {
+  await client.accessTokens.revoke(tokenId);
+  return { value: { token_id: tokenId }, lines: [], notes: [`Revoked access token ${tokenId}.`] };
+}
+
+export async function listTokens(client: QuorateClient): Promise<Output> {
+  return listOutput(
+    await client.accessTokens.list().all(),
+    {
+      TOKEN: (token) => token.token_id,
+      PRINCIPAL: (token) => token.principal,
+      CREATED: (token) => dateOf(token.created_timestamp_ms),
+      EXPIRES: ({ expiration_timestamp_ms: atMs }) => (atMs === null ? "never" : dateOf(atMs)),
+      DESCRIPTION: (token) => token.description,
+    },
+    "No access tokens.",
+  );
+}
+
+function validityOf({ expiration_timestamp_ms: atMs }: KafkaAccessTokenShown): string {
+  return atMs === null ? "valid until revoked" : `valid until ${dateOf(atMs)}`;
+}
+
+/** The time in ISO 8601, in whole seconds. */
+export function dateOf(timestampMs: number): string {
+  return new Date(timestampMs).toISOString().replace(/\.\d+Z$/, "Z");
+}

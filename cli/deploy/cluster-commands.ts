@@ -1,0 +1,185 @@
+// `quorate cluster`: creates, lists, changes and deletes the clusters of a deployment.
+
+import { existsSync } from "node:fs";
+import type { Command } from "commander";
+import {
+  type CreateClusterRequest,
+  QuorateClient,
+  type RegisteredCluster,
+} from "../../client/quorate-client.ts";
+import { DEFAULT_KAFKA_PORT } from "../../host/ports.ts";
+import { writePrivateFile } from "../../host/storage/secrets/private-files.ts";
+import {
+  DEPLOYMENT_SECRETS,
+  deploymentTokenFor,
+} from "../../host/storage/secrets/secret-sources.ts";
+import { DEFAULT_CLUSTER } from "../../workers/bindings/cluster-record.ts";
+import {
+  addProperty,
+  controllerIdListOf,
+  integerOf,
+  portOf,
+  urlOption,
+} from "../command/arguments.ts";
+import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
+import { CommandError, ExitStatus } from "../command/exit-status.ts";
+import { listOutput, note, show } from "../command/output.ts";
+
+interface Options
+  extends Pick<CreateClusterRequest, "size" | "regions" | "jurisdiction" | "release">,
+    ConfirmOptions {
+  readonly url: string;
+  readonly controllerIds?: number[];
+  readonly property?: Record<string, string>;
+  readonly expiresIn?: number;
+  /** False for `--no-expiry`. */
+  readonly expiry?: boolean;
+  readonly kafkaPort?: number;
+  readonly clusterId?: string;
+  readonly bridgeTokenFile?: string;
+  readonly empty?: boolean;
+  readonly purge?: boolean;
+}
+
+export function addClusterCommands(program: Command): void {
+  const parent = program
+    .command("cluster")
+    .description("create and manage the clusters of a deployment; needs its BOOTSTRAP_TOKEN");
+  const add = (name: string, description: string): Command =>
+    parent.command(name).description(description).addOption(urlOption().makeOptionMandatory());
+  const withSettings = (command: Command): Command =>
+    command
+      .option("--property <name=value>", "a controller property; repeatable", addProperty)
+      .option("--expires-in <seconds>", "delete the cluster after this time", integerOf);
+  withSettings(add("create [name]", "create a cluster, and print its first access token"))
+    .option("--size <count>", "1, 3 or 5 controllers (default: 3); the Free plan fits 1", integerOf)
+    .option("--controller-ids <id,...>", "node ids of the controllers", controllerIdListOf)
+    .option("--regions <region,...>", "regions of the controllers", (text) => text.split(","))
+    .option("--jurisdiction <name>", "keep the controllers in eu, us or fedramp")
+    .option(
+      "--kafka-port <port>",
+      "first of the local ports at which bridges offer the controllers to brokers",
+      portOf,
+      DEFAULT_KAFKA_PORT,
+    )
+    .option("--cluster-id <id>", "id of the cluster, any text (default: a random UUID)")
+    .option("--release <version>", "Kafka release, such as 3.9 or 4.4 (default: 4.0)")
+    .option("--bridge-token-file <path>", "also create a token for bridges, in this new file")
+    .option("--empty", "only create empty controllers, for restore or import")
+    .action(create);
+  add("list", "list the clusters").action(async (options: Options) =>
+    print(await clientOf(options).registry.list().all()),
+  );
+  add("describe <name>", "print a cluster as JSON").action(async (name, options) => {
+    const { value } = await clientOf(options).registry.get(name);
+    show({ value, lines: JSON.stringify(value, null, 2).split("\n") });
+  });
+  withSettings(
+    add(
+      "update <name>",
+      "change the expiry of a cluster, or replace all its properties, which restarts its controllers",
+    ),
+  )
+    .option("--no-expiry", "remove the expiry")
+    .action(async (name: string, options: Options) => {
+      const expires_in_seconds = options.expiry === false ? null : options.expiresIn;
+      const change = { properties: options.property, expires_in_seconds };
+      print([(await clientOf(options).registry.update(name, change)).value]);
+    });
+  add(
+    "delete <name>",
+    "stop a cluster, and remove its storage after a grace period (7 days by default)",
+  )
+    .option("--purge", "remove the storage now; this cannot be undone")
+    .addOption(yesOption())
+    .action(async (name: string, options: Options) => {
+      const { registry } = clientOf(options);
+      const when = options.purge ? "now, for good" : "after the grace period";
+      await confirm(options, `This stops cluster ${name}, and removes its storage ${when}.`);
+      const { value } = await registry.delete(name, { purge: options.purge });
+      print([value]);
+      if (value.state === "deleted")
+        note(`Until the purge, \`quorate cluster undelete ${name}\` brings it back.`);
+    });
+  add("undelete <name>", "restore a deleted cluster during its grace period").action(
+    async (name, options) => print([(await clientOf(options).registry.undelete(name)).value]),
+  );
+}
+
+function clientOf({ url }: Options): QuorateClient {
+  return new QuorateClient({ url, token: requireBootstrapToken(url) });
+}
+
+/** The token of the deployment at `url`. Throws if neither the environment nor this folder has one. */
+export function requireBootstrapToken(url: string): string {
+  const token = deploymentTokenFor(url);
+  if (token !== undefined) return token;
+  throw new CommandError(
+    `This command needs the bootstrap token of the deployment. Export BOOTSTRAP_TOKEN, or run this command in the folder of ${DEPLOYMENT_SECRETS} or .dev.vars.`,
+    ExitStatus.DENIED,
+  );
+}
+
+async function create(given: string | undefined, options: Options): Promise<void> {
+  const { size, regions, jurisdiction, release, bridgeTokenFile } = options;
+  const name = given ?? DEFAULT_CLUSTER;
+  // The running bridge of another cluster reads its file again.
+  if (bridgeTokenFile !== undefined && existsSync(bridgeTokenFile))
+    throw new Error(
+      `${bridgeTokenFile} exists. Give each cluster its own --bridge-token-file, or omit the option to print the administrator's token again. Nothing was changed.`,
+    );
+  const client = clientOf(options);
+  const settings = {
+    size,
+    regions,
+    jurisdiction,
+    controller_ids: options.controllerIds,
+    properties: options.property,
+    expires_in_seconds: options.expiresIn,
+  };
+  if (options.empty) return print([(await client.registry.register(name, settings)).value]);
+  // The gateway of a local host knows no names.
+  const identity = {
+    name: given,
+    release,
+    cluster_id: options.clusterId,
+    first_port: options.kafkaPort,
+  };
+  // A repeated creation succeeds like the first one. The creation also reports any other error of this request.
+  const earlier = await client.registry.get(name).catch(() => null);
+  const { value } = await client.cluster.create({ ...settings, ...identity });
+  if (earlier?.value.state === "active")
+    note(
+      `Cluster ${name} exists already, and keeps its brokers and topics. For a new one, run: quorate cluster create <name>`,
+    );
+  const { access_token: token, bridge_command: bridge, url = options.url } = value;
+  note(`Cluster ${value.name ?? name} has the id ${value.cluster_id} and the URL ${url}`);
+  if (token !== undefined) note("Keep the access token of its administrator, for QUORATE_TOKEN:");
+  show({ value, lines: token === undefined ? [] : [token] });
+  if (bridgeTokenFile !== undefined) {
+    const { accessTokens } = new QuorateClient({ url: options.url, cluster: given, token });
+    const created = await accessTokens.create({ principal: "Broker:bridge" });
+    writePrivateFile(bridgeTokenFile, `${created.value.access_token}\n`);
+  }
+  if (bridge === undefined) return;
+  const file = bridgeTokenFile ?? "<file with a token of Broker:bridge>";
+  note(`Start the bridge with: ${bridge} --token-file ${file}`);
+}
+
+function print(clusters: readonly RegisteredCluster[]): void {
+  const time = (ms: number | null): string => (ms === null ? "-" : new Date(ms).toISOString());
+  show(
+    listOutput(
+      clusters,
+      {
+        NAME: (one) => one.name,
+        STATE: (one) => one.state,
+        VOTERS: (one) => one.controller_ids.join(),
+        EXPIRES: (one) => time(one.expiry_timestamp_ms),
+        PURGE: (one) => time(one.purge_timestamp_ms),
+        URL: (one) => one.url,
+      },
+      "No clusters.",
+    ),
+  );
+}

@@ -1,0 +1,154 @@
+// `quorate why` and `quorate diff`: why a partition has its leader or the quorum its voters, and what differs between two moments.
+
+import type { HistoryEntry, MetadataItem, QuorateClient } from "../../client/quorate-client.ts";
+import { isUnrecorded, requestReason } from "../../client/sentences/causes.ts";
+import { changeLine } from "../../client/sentences/changes.ts";
+import {
+  explainChoice,
+  explainHistory,
+  explainLeader,
+  type HistoryStep,
+  nextStepOf,
+} from "../../client/sentences/history.ts";
+import { joiningNodes, voterSetText } from "../../client/sentences/voters.ts";
+import { counted, idList, idSet } from "../../client/sentences/words.ts";
+import { printable, tableLines } from "../../host/output/table.ts";
+import { logJson } from "../../src/base/log-json.ts";
+import { type Moment, resolveMoment, timeText } from "../command/moment.ts";
+import type { Output } from "../command/output.ts";
+
+export interface WhyOptions {
+  readonly at?: Moment | undefined;
+  /** The number of changes to print. */
+  readonly limit: number;
+}
+
+const OLDER_CHANGES = "There are older changes. Use --limit to show more.";
+const NO_CAUSES = "Apache Kafka records no causes, so each reason is concluded from the changes.";
+
+/** The state of a partition, the reason for its leader, and its changes, newest first. */
+export async function explainPartition(
+  client: QuorateClient,
+  topic: string,
+  index: number,
+  { at = {}, limit }: WhyOptions,
+): Promise<Output> {
+  const { offset: atOffset } = await resolveMoment(client, at);
+  const { value: partition } = await client.partitions.get(topic, index, { atOffset });
+  const entries: HistoryEntry[] = [];
+  let oldestOffset = 0;
+  let hasLeaderChange = false;
+  for await (const { value } of client.history.ofPartition(topic, index, { atOffset }).pages()) {
+    entries.push(...value.data);
+    oldestOffset = value.oldest_offset;
+    hasLeaderChange ||= explainLeader(value.data).step !== null;
+    if (entries.length > limit && hasLeaderChange) break;
+  }
+  const { leader_id: leader, replica_ids: replicas, isr, leader_epoch: epoch } = partition;
+  const rows = explainHistory(entries.slice(0, limit)).flatMap(stepRows);
+  const lines = [
+    `${topic}/${index}: leader ${leader < 0 ? "none" : leader}; replicas ${idList(replicas)}; ISR ${idList(isr)}; leader epoch ${epoch}`,
+    explainLeader(entries).text,
+    ...[explainChoice(entries), nextStepOf(partition)].filter((line) => line !== null),
+    ...(entries.some(({ batch }) => isUnrecorded(batch?.cause)) ? [NO_CAUSES] : []),
+    ...(rows.length === 0 ? [] : ["", ...tableLines(["OFFSET", "TIME", "CHANGE"], rows)]),
+  ];
+  const isComplete = entries.at(-1)?.changes.some(({ change }) => change === "ADDED") ?? false;
+  if (entries.length > limit) lines.push(OLDER_CHANGES);
+  else if (!isComplete) lines.push(`Changes up to offset ${oldestOffset} are not retained.`);
+  const reason = explainLeader(entries).text;
+  return { value: { partition, reason, changes: entries.slice(0, limit) }, lines };
+}
+
+function stepRows({
+  offset,
+  timestampMs,
+  text,
+  reasons,
+}: Pick<HistoryStep, "offset" | "timestampMs" | "text" | "reasons">): (string | number)[][] {
+  return [
+    [offset, timestampMs === null ? "-" : timeText(timestampMs), text],
+    ...reasons.map((reason) => ["", "", `  because ${reason.text} (${reason.basis})`]),
+  ];
+}
+
+/** The voters, the nodes that are about to join, and the changes of the voters, newest first. */
+export async function explainVoters(
+  client: QuorateClient,
+  { at, limit }: WhyOptions,
+): Promise<Output> {
+  const atOffset = at && (await resolveMoment(client, at)).offset;
+  const sets = [];
+  let logStartOffset = 0;
+  for await (const { value } of client.quorum.listVoterSets({ atOffset }).pages()) {
+    sets.push(...value.data);
+    logStartOffset = value.log_start_offset;
+    if (sets.length > limit) break;
+  }
+  const [newest] = sets;
+  const value = sets.slice(0, limit);
+  const notRetained = `Changes up to offset ${logStartOffset - 1} are not retained.`;
+  if (newest === undefined && atOffset !== undefined && atOffset < logStartOffset - 1)
+    return { value, lines: [notRetained] };
+  const changes = sets.filter(({ offset }) => offset >= logStartOffset);
+  const rows = changes
+    .slice(0, limit)
+    .flatMap(({ offset, timestamp_ms, voter_ids, change, cause }) => {
+      const text = requestReason(cause);
+      const reasons = text === null ? [] : [{ text, basis: "written" as const }];
+      return stepRows({
+        offset,
+        timestampMs: timestamp_ms,
+        text: voterSetText(voter_ids, change),
+        reasons,
+      });
+    });
+  const lines = [
+    newest === undefined
+      ? "This quorum is static: its voters are set in controller.quorum.voters, so the log has no history of them."
+      : `Voters: ${idSet(newest.voter_ids)}.`,
+    ...(at === undefined ? await joiningLines(client) : []),
+    ...(rows.length === 0 ? [] : ["", ...tableLines(["OFFSET", "TIME", "CHANGE"], rows)]),
+  ];
+  if (changes.length > limit) lines.push(OLDER_CHANGES);
+  else if (changes.length < sets.length) lines.push(notRetained);
+  return { value, lines };
+}
+
+async function joiningLines(client: QuorateClient): Promise<string[]> {
+  const [{ value: quorum }, brokers, controllers] = await Promise.all([
+    client.quorum.get(),
+    client.brokers.list().all(),
+    client.controllers.list().all(),
+  ]);
+  const brokerIds = brokers.map(({ broker_id: id }) => id);
+  const controllerIds = controllers.map(({ controller_id: id }) => id);
+  return joiningNodes(quorum, { brokerIds, controllerIds }).map(({ text }) => text);
+}
+
+interface DiffCommand {
+  readonly type?: readonly string[] | undefined;
+  readonly json?: boolean | undefined;
+}
+
+/** One line for each item that differs, between a heading and the totals. With `json` only the items. */
+export async function* diffLines(
+  client: QuorateClient,
+  fromMoment: Moment,
+  toMoment: Moment,
+  { type, json = false }: DiffCommand,
+): AsyncGenerator<string, void, undefined> {
+  const from = await resolveMoment(client, fromMoment);
+  const to = await resolveMoment(client, toMoment);
+  if (!json) yield `From ${from.text} to ${to.text}`;
+  const totals = { ADDED: 0, REMOVED: 0, CHANGED: 0 };
+  // The gateway refuses unknown types, and lists the valid ones.
+  const types = type?.map((name) => name.toUpperCase() as MetadataItem["type"]);
+  for await (const change of client.history.diff(from.offset, to.offset, { types })) {
+    totals[change.change] += 1;
+    yield json ? logJson(change) : printable(changeLine(change));
+  }
+  const records = counted(Math.abs(to.offset - from.offset), "record");
+  if (!json)
+    yield `${records}: ${totals.ADDED} added, ${totals.REMOVED} removed, ${totals.CHANGED} changed`;
+}

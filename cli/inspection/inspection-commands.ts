@@ -1,0 +1,147 @@
+// The commands that show the state of a cluster and its history: status, log, why and diff.
+
+import { type Command, Option } from "commander";
+import type { LogRecordType, QuorateClient } from "../../client/quorate-client.ts";
+import { UNKNOWN_TOPIC } from "../../host/output/explain.ts";
+import { integerOf, partitionOf, TOPIC_OR_PARTITION } from "../command/arguments.ts";
+import { addClientCommand, run } from "../command/client-command.ts";
+import { requestErrorOf } from "../command/exit-status.ts";
+import { firstOffsetFrom, MOMENT_FORMS, type Moment, momentOf } from "../command/moment.ts";
+import { isJson, note, show, write } from "../command/output.ts";
+import { stopSignal } from "../command/stop-signal.ts";
+import { diffLines, explainPartition, explainVoters, type WhyOptions } from "./history.ts";
+import { logLines } from "./log.ts";
+import { EXIT_STATUS } from "./quorum-health.ts";
+import { readPastStatus, readStatus, statusOutput } from "./status.ts";
+import { statusScreens } from "./status-watch.ts";
+
+interface StatusOptions {
+  readonly watch?: boolean;
+  readonly at?: Moment;
+}
+
+interface LogOptions {
+  readonly records?: boolean;
+  readonly follow: boolean;
+  readonly from?: Moment;
+  readonly type?: string[];
+  readonly topic?: string;
+  readonly broker?: number;
+}
+
+const WATCH_INTERVAL_MS = 1000;
+
+export function addInspectionCommands(program: Command): void {
+  addClientCommand(
+    program,
+    "status",
+    "show the leader, controllers, faults, brokers and offline partitions",
+  )
+    .addOption(
+      new Option("--watch", "refresh every second, with the latest events").conflicts("at"),
+    )
+    .option("--at <moment>", `show an earlier state: ${MOMENT_FORMS}`, momentOf)
+    .action(run(printStatus));
+  addClientCommand(program, "log", "print the metadata log as sentences, one event per line")
+    .option("--records", "print the individual records instead of sentences")
+    .option("--follow", "keep printing records as they are committed", false)
+    .option(
+      "--from <moment>",
+      `where to begin: ${MOMENT_FORMS} (default: the start of the log, or its end with --follow)`,
+      momentOf,
+    )
+    .option("--type <types>", "only records of these types, separated by commas", listOf)
+    .option("--topic <name>", "only records about this topic")
+    .option("--broker <id>", "only records about this broker", integerOf)
+    .action(run(printLog));
+  addHistoryCommands(program);
+}
+
+function addHistoryCommands(program: Command): void {
+  addClientCommand(
+    program,
+    "why",
+    "explain why a partition has its leader, or how the quorum got its voters",
+  )
+    .argument("<topic>", `${TOPIC_OR_PARTITION}; \`voters\` for the quorum`)
+    .argument("[partition]", "index of the partition", integerOf)
+    .option("--at <moment>", `explain an earlier state: ${MOMENT_FORMS}`, momentOf)
+    .option("--limit <count>", "number of changes to print", integerOf, 10)
+    .action(run(why));
+  addClientCommand(program, "diff", "show how the metadata has changed between two points in time")
+    .argument("<from>", MOMENT_FORMS, momentOf)
+    .argument("[to]", "the same (default: now)", momentOf)
+    .option("--type <types>", "only items of these types, such as topic,config", listOf)
+    .action(run(printDiff));
+}
+
+function why(
+  client: QuorateClient,
+  name: string,
+  index: number | undefined,
+  options: WhyOptions,
+  command: Command,
+) {
+  const [topic, partition] = partitionOf(name, index);
+  if (partition !== undefined) return explainPartition(client, topic, partition, options);
+  if (topic !== "voters") command.error("error: missing required argument 'partition'");
+  return explainVoters(client, options);
+}
+
+async function printDiff(
+  client: QuorateClient,
+  from: Moment,
+  to: Moment | undefined,
+  { type }: { readonly type?: string[] },
+): Promise<void> {
+  for await (const line of diffLines(client, from, to ?? {}, { type, json: isJson() })) write(line);
+}
+
+async function printStatus(client: QuorateClient, { watch, at }: StatusOptions): Promise<void> {
+  if (watch === true) return watchStatus(client);
+  if (at !== undefined) return show(await readPastStatus(client, at));
+  const status = await readStatus(client);
+  show(statusOutput(status));
+  process.exitCode = EXIT_STATUS[status.health];
+}
+
+async function watchStatus(client: QuorateClient): Promise<void> {
+  void stopSignal().then(() => process.exit(0));
+  for await (const screen of statusScreens(client, WATCH_INTERVAL_MS)) {
+    // Only a terminal is cleared. Elsewhere an empty line separates the screens.
+    if (!isJson()) console.clear();
+    show(statusOutput({ ...screen, lines: [...screen.lines, ""] }));
+  }
+}
+
+async function printLog(client: QuorateClient, options: LogOptions): Promise<void> {
+  const stop = new AbortController();
+  for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => stop.abort());
+  const { follow, records, topic, broker } = options;
+  const from = options.from && (await firstOffsetFrom(client, options.from));
+  // The gateway refuses unknown types, and lists the valid ones.
+  const types = options.type?.map((name) => name.toUpperCase() as LogRecordType);
+  const json = isJson();
+  const logOptions = { follow, records, json, from, types, topic, broker, signal: stop.signal };
+  const check = topic === undefined ? null : noteUnknownTopic(client, topic, stop.signal);
+  for await (const line of logLines(client, logOptions)) write(line);
+  await check;
+}
+
+/** Never rejects: the log can have records of a deleted topic, and `--follow` can wait for a new one. */
+async function noteUnknownTopic(
+  client: QuorateClient,
+  topic: string,
+  signal: AbortSignal,
+): Promise<void> {
+  try {
+    await client.topics.get(topic, { signal });
+  } catch (error) {
+    if (requestErrorOf(error)?.errorCode === UNKNOWN_TOPIC)
+      note(`The topic ${topic} does not exist now. See \`quorate topic list\`.`);
+  }
+}
+
+function listOf(text: string): string[] {
+  return text.split(",").map((word) => word.trim());
+}

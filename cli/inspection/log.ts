@@ -1,0 +1,112 @@
+// `quorate log`: prints the committed log as sentences or as records, one per line.
+
+import type { LogFilter } from "../../client/areas/log.ts";
+import type { LogRecord } from "../../client/generated/types.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
+import { EventCollector, type LogEvent } from "../../client/sentences/events.ts";
+import { printable } from "../../host/output/table.ts";
+import { logJson } from "../../src/base/log-json.ts";
+import { timeText } from "../command/moment.ts";
+
+interface LogRange extends LogFilter {
+  /** The first offset; when absent the start of the log, or its end with `follow`. */
+  readonly from?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+interface LogCommand extends LogRange {
+  /** Whether to continue with records as they are committed. */
+  readonly follow: boolean;
+  /** Whether to print records instead of sentences. */
+  readonly records?: boolean | undefined;
+  readonly json?: boolean | undefined;
+}
+
+/** Records in log order. Null when no further ones are available for now. */
+type Parts = AsyncGenerator<readonly LogRecord[] | null, void, undefined>;
+
+/** `--follow` fails after the gateway has been unreachable for this long. */
+const MAX_DISCONNECTED_MS = 300_000;
+/** An event is complete after this pause: a filter can hide its last record. */
+const IDLE_MS = 250;
+const RECENT_EVENTS = 5;
+
+export async function* logLines(
+  client: QuorateClient,
+  { follow, records = false, json = false, ...range }: LogCommand,
+): AsyncGenerator<string, void, undefined> {
+  const collector = new EventCollector();
+  for await (const part of follow ? followed(client, range) : committed(client, range)) {
+    if (records) {
+      yield* (part ?? []).map((record) => (json ? logJson(record) : recordLine(record)));
+      continue;
+    }
+    for (const record of part ?? []) collector.add(record);
+    yield* (part === null ? collector.takeAll() : collector.take())
+      .filter(changesMetadata)
+      .map((event) => (json ? logJson(event) : eventLine(event)));
+  }
+}
+
+/** The last events, oldest first. */
+export async function recentEventLines(client: QuorateClient): Promise<string[]> {
+  const { value } = await client.log.read({ before: Number.MAX_SAFE_INTEGER, maxRecords: 2000 });
+  const collector = new EventCollector();
+  // The sentence about a part of a batch would have wrong numbers.
+  for (const record of value.data)
+    if (record.batch_base_offset >= value.next_offset) collector.add(record);
+  return collector.events().filter(changesMetadata).slice(-RECENT_EVENTS).map(eventLine);
+}
+
+function changesMetadata({ kind }: LogEvent): boolean {
+  return kind !== "bookkeeping";
+}
+
+async function* committed(client: QuorateClient, { from, ...rest }: LogRange): Parts {
+  for (let offset = from; ; ) {
+    const { value } = await client.log.read({ offset, ...rest });
+    yield value.data;
+    if (value.next_offset >= value.high_watermark) break;
+    offset = value.next_offset;
+  }
+  yield null;
+}
+
+async function* followed(client: QuorateClient, range: LogRange): Parts {
+  // Fails at once for a wrong URL or token; the feed would retry.
+  await client.caller({ signal: range.signal });
+  const ended = new AbortController();
+  const signal = AbortSignal.any([ended.signal, range.signal ?? ended.signal]);
+  const feed = client.log.feed({ ...range, signal, timeoutMs: MAX_DISCONNECTED_MS });
+  try {
+    for (;;) {
+      const next = feed.next();
+      if (await isIdle(next)) yield null;
+      const { done, value } = await next;
+      yield done === true ? null : [value];
+      if (done === true) return;
+    }
+  } finally {
+    ended.abort();
+    await feed.return();
+  }
+}
+
+function isIdle(next: Promise<unknown>): Promise<boolean> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(resolve, IDLE_MS, true);
+    const settled = (): void => {
+      clearTimeout(timer);
+      resolve(false);
+    };
+    next.then(settled, settled);
+  });
+}
+
+function eventLine({ lastOffset, timestampMs, text }: LogEvent): string {
+  return `${lastOffset} ${timeText(timestampMs)} ${printable(text)}`;
+}
+
+function recordLine({ offset, timestamp_ms: timestampMs, type, data }: LogRecord): string {
+  return `${offset} ${timeText(timestampMs)} ${type} ${logJson(data as object)}`;
+}

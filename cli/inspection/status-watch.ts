@@ -1,0 +1,51 @@
+// `quorate status --watch`: the status and the latest events, refreshed until the command is stopped.
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { QuorateError } from "../../client/http/quorate-error.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
+import { explain } from "../../host/output/explain.ts";
+import { recentEventLines } from "./log.ts";
+import { readStatus, type Status } from "./status.ts";
+
+/**
+ * Yields the screen whenever its lines change. An unavailable cluster is a screen like any other; a refused token
+ * ends the command.
+ */
+export async function* statusScreens(
+  client: QuorateClient,
+  intervalMs: number,
+): AsyncGenerator<Status, void, undefined> {
+  let mayReadLog = true;
+  const eventLines = (): Promise<string[]> =>
+    recentEventLines(client).then(
+      (lines) => ["", ...lines],
+      (error: unknown) => {
+        if (statusOf(error) !== 403) throw error;
+        // The role --monitor may not read the log, and the controller logs every denial.
+        mayReadLog = false;
+        return [];
+      },
+    );
+  for (let shown = ""; ; ) {
+    const screen = await readStatus(client)
+      .then(async (status) =>
+        mayReadLog && status.health !== "unavailable"
+          ? { ...status, lines: [...status.lines, ...(await eventLines())] }
+          : status,
+      )
+      .catch(failedStatus);
+    if (screen.lines.join("\n") !== shown) yield screen;
+    shown = screen.lines.join("\n");
+    await sleep(intervalMs);
+  }
+}
+
+function failedStatus(error: unknown): Status {
+  if (!(error instanceof QuorateError) || error.status === 401 || error.status === 403) throw error;
+  const lines = [explain(error)];
+  return { health: "unavailable", problems: lines, lines };
+}
+
+function statusOf(error: unknown): number | null {
+  return error instanceof QuorateError ? error.status : null;
+}

@@ -1,0 +1,228 @@
+// `quorate status`: the state of a cluster for an operator.
+
+import type {
+  KafkaBroker,
+  KafkaClusterCounts,
+  KafkaQuorum,
+  KafkaQuorumMemberList,
+  QuorumReplica,
+} from "../../client/generated/types.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
+import { faultSentence, faultsOfMetrics } from "../../client/sentences/faults.ts";
+import { copyText } from "../../client/sentences/follower.ts";
+import { withholdSentences } from "../../client/sentences/withheld-votes.ts";
+import { brokerState } from "../../client/sentences/words.ts";
+import { printable, tableLines } from "../../host/output/table.ts";
+import { type Moment, resolveMoment, timeText } from "../command/moment.ts";
+import { listOutput, type Output } from "../command/output.ts";
+import {
+  commitProblem,
+  type Health,
+  lagProblems,
+  memberProblems,
+  unlessUnavailable,
+} from "./quorum-health.ts";
+
+export interface Status {
+  readonly health: Health;
+  readonly problems: readonly string[];
+  /** The responses of the HTTP API that were available. */
+  readonly responses?: object;
+  readonly lines: readonly string[];
+}
+
+export function statusOutput({ health, problems, responses, lines }: Status): Output {
+  return { value: { health, problems, ...responses }, lines };
+}
+
+/** The leader, the counts, the replicas of the metadata log with their lag, the brokers, and at the end the problems. */
+export async function readStatus(client: QuorateClient): Promise<Status> {
+  const members = await listMembers(client);
+  if (members === null) return statusWithoutMembers(client);
+  if (!canHaveLeader(members)) return statusWithoutLeader(members);
+  const described = await unlessUnavailable(
+    Promise.all([client.quorum.get(), client.brokers.list().all(), client.cluster.counts()]),
+  );
+  // Again: a busy or starting follower can miss one deadline of the gateway.
+  const isComplete = described !== null && members.data.every(({ state }) => state !== null);
+  const latest = isComplete ? members : ((await listMembers(client)) ?? members);
+  const { follower } = latest;
+  const copyLines = follower ? [`Read-only copy      ${copyText(follower)}`] : [];
+  if (described === null && follower)
+    return {
+      health: "unavailable",
+      problems: [copyText(follower)],
+      responses: { members: latest },
+      lines: copyLines,
+    };
+  if (described === null) return statusWithoutLeader(latest);
+  const [{ value: quorum }, brokers, { value: counts }] = described;
+  const stall = await commitProblem(client);
+  const problems = [stall ?? [], memberProblems(latest), lagProblems(quorum, latest)].flat();
+  const lines = [
+    `Cluster             ${printable(quorum.cluster_id)}`,
+    ...copyLines,
+    `Leader              controller ${quorum.leader_id}, epoch ${quorum.leader_epoch}`,
+    ...leaderChangeLines(quorum),
+    `High watermark      ${quorum.high_watermark}`,
+    ...countLines(counts),
+    "",
+    ...controllerLines(quorum, await registeredControllerIds(client, quorum, brokers)),
+    "",
+    ...brokerTable(brokers).lines,
+    ...paragraph(problems),
+  ];
+  const status = { problems, responses: { quorum, members: latest, counts, brokers }, lines };
+  if (stall !== null) return { health: "unavailable", ...status };
+  return { health: problems.length === 0 ? "healthy" : "degraded", ...status };
+}
+
+async function listMembers(client: QuorateClient): Promise<KafkaQuorumMemberList | null> {
+  return (await unlessUnavailable(client.quorum.listMembers().first()))?.value ?? null;
+}
+
+/** The command waits for an election only if a majority responds. */
+function canHaveLeader({ data, majority }: KafkaQuorumMemberList): boolean {
+  const states = data.flatMap(({ state }) => state ?? []);
+  return states.length >= majority || states.some(({ role }) => role === "leader");
+}
+
+function statusWithoutLeader(members: KafkaQuorumMemberList): Status {
+  const { data, majority } = members;
+  const responding = data.filter(({ state }) => state !== null).length;
+  const rows = data.map(({ controller_id: id, state }) =>
+    state === null
+      ? [id, "no response", "-", "-"]
+      : [id, state.role, state.leader_epoch, state.log_end_offset],
+  );
+  const summary = `No active controller. Responding: ${responding} of ${data.length} controllers. An election needs ${majority}.`;
+  const reasons = [...withholdSentences(members), ...memberProblems(members)];
+  const lines = [
+    summary,
+    ...paragraph(tableLines(["CONTROLLER", "ROLE", "EPOCH", "LOG END"], rows)),
+    ...paragraph(reasons),
+  ];
+  const problems = [summary, ...reasons];
+  return { health: "unavailable", problems, responses: { members }, lines };
+}
+
+async function statusWithoutMembers(client: QuorateClient): Promise<Status> {
+  const faults = faultsOfMetrics((await client.gateway.metrics()).value).map(faultSentence);
+  const summary =
+    "No active controller. Every controller is unreachable, or has not loaded its metadata yet.";
+  const lines = [summary, ...paragraph(faults)];
+  return { health: "unavailable", problems: [summary, ...faults], lines };
+}
+
+function paragraph(lines: readonly string[]): readonly string[] {
+  return lines.length === 0 ? [] : ["", ...lines];
+}
+
+/** The status at an earlier offset. */
+export async function readPastStatus(client: QuorateClient, moment: Moment): Promise<Output> {
+  const { offset: atOffset, text } = await resolveMoment(client, moment);
+  const [brokers, { value: counts }, { value: elections }, { value: sets }] = await Promise.all([
+    client.brokers.list({ atOffset }).all(),
+    client.cluster.counts({ atOffset }),
+    client.quorum.listElections({ atOffset, pageSize: 1 }).first(),
+    client.quorum.listVoterSets({ atOffset, pageSize: 1 }).first(),
+  ]);
+  // The voters of a static quorum are only in its elections.
+  const voterIds = (sets.data[0] ?? elections.data[0])?.voter_ids;
+  const lines = [
+    `Cluster             ${printable(counts.cluster_id)}`,
+    `As of               ${text}`,
+    ...elections.data.flatMap(
+      ({ leader_id: id, leader_epoch: epoch, timestamp_ms: atMs, cause }) => [
+        `Leader              controller ${id}, epoch ${epoch}`,
+        `Leader since        ${timeText(atMs)}${cause === undefined ? "" : `, ${cause.reason}`}`,
+      ],
+    ),
+    ...(voterIds ? [`Voters              ${voterIds.join(", ")}; their lag is not recorded`] : []),
+    ...countLines(counts),
+    "",
+    ...brokerTable(brokers).lines,
+  ];
+  const [election = null] = elections.data;
+  return { value: { at_offset: atOffset, election, voter_ids: voterIds, counts, brokers }, lines };
+}
+
+function countLines(counts: KafkaClusterCounts): string[] {
+  const { under_min_isr_partitions: under, at_min_isr_partitions: at } = counts;
+  const brokers = counts.active_brokers + counts.shutting_down_brokers + counts.fenced_brokers;
+  return [
+    `Brokers             ${brokers}, ${counts.fenced_brokers} fenced`,
+    `Topics              ${counts.topics}`,
+    `Partitions          ${counts.partitions}, ${counts.under_replicated_partitions} under-replicated, ${counts.reassigning_partitions} reassigning`,
+    `Offline partitions  ${counts.offline_partitions}`,
+    ...(under || at ? [`Min ISR             ${under} under, ${at} at`] : []),
+  ];
+}
+
+/** When and why the leader became the leader, as it has seen that itself. */
+function leaderChangeLines({ last_leader_change: change }: KafkaQuorum): string[] {
+  if (change === null) return [];
+  return [`Leader since        ${timeText(change.timestamp_ms)}, ${change.cause}`];
+}
+
+/** The ids of the registered controllers, if an observer is no broker. */
+async function registeredControllerIds(
+  client: QuorateClient,
+  { observers }: KafkaQuorum,
+  brokers: readonly KafkaBroker[],
+): Promise<number[]> {
+  const brokerIds = new Set(brokers.map(({ broker_id: id }) => id));
+  if (observers.every(({ replica_id: id }) => brokerIds.has(id))) return [];
+  const controllers = (await unlessUnavailable(client.controllers.list().all())) ?? [];
+  return controllers.map(({ controller_id: id }) => id).filter((id) => !brokerIds.has(id));
+}
+
+function controllerLines(
+  { voters, observers }: KafkaQuorum,
+  controllerIds: readonly number[],
+): string[] {
+  const newest = Math.max(...voters.map((voter) => voter.last_caught_up_timestamp_ms));
+  const row = (replica: QuorumReplica, role: string) => [
+    replica.replica_id,
+    role,
+    replica.log_end_offset < 0 ? "unknown" : replica.log_end_offset,
+    replica.lag,
+    caughtUpText(replica, newest),
+  ];
+  return tableLines(
+    ["REPLICA", "ROLE", "LOG END", "LAG", "CAUGHT UP"],
+    [
+      ...voters.map((voter) => row(voter, voter.is_leader ? "leader" : "voter")),
+      ...observers.map((observer) =>
+        row(
+          observer,
+          controllerIds.includes(observer.replica_id) ? "observer (controller)" : "observer",
+        ),
+      ),
+    ],
+  );
+}
+
+/** Relative to the newest time that the leader reports: the clock of this machine may differ. */
+function caughtUpText(
+  { last_caught_up_timestamp_ms: atMs }: QuorumReplica,
+  newestMs: number,
+): string {
+  if (atMs < 0) return "never";
+  const seconds = Math.round((newestMs - atMs) / 1000);
+  return seconds <= 0 ? "now" : `${seconds} s ago`;
+}
+
+export function brokerTable(brokers: readonly KafkaBroker[]): Output {
+  return listOutput(
+    brokers,
+    {
+      BROKER: (broker) => broker.broker_id,
+      STATE: brokerState,
+      ADDRESS: ({ host, port }) => (host === null ? "-" : `${host}:${port}`),
+      RACK: (broker) => broker.rack ?? "-",
+      EPOCH: (broker) => broker.broker_epoch,
+    },
+    "No brokers registered.",
+  );
+}

@@ -1,0 +1,124 @@
+// `quorate voter`: the arguments of its commands.
+
+import { setTimeout as wait } from "node:timers/promises";
+import { type Command, InvalidArgumentError, Option } from "commander";
+import type { QuorateClient } from "../../client/quorate-client.ts";
+import { hasProgress, showProgress } from "../../host/output/progress.ts";
+import { HINTS } from "../../workers/bindings/placement.ts";
+import { integerOf } from "../command/arguments.ts";
+import { addClientCommand, run } from "../command/client-command.ts";
+import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
+import { type Output, report } from "../command/output.ts";
+import { isHosted, type Placement, VoterChanges } from "./voter-changes.ts";
+import { listVoters } from "./voter-state.ts";
+
+interface ChangeOptions extends Placement, ConfirmOptions {
+  readonly timeout: number;
+}
+
+export function addVoterCommands(program: Command): void {
+  const voter = program
+    .command("voter")
+    .description("list, add, remove and replace voters, and transfer the leadership");
+  addClientCommand(
+    voter,
+    "list",
+    "list the voters of the quorum, and the controllers that are not voters yet",
+  ).action(run((client) => listVoters(client, wait)));
+  const command = (name: string, description: string): Command =>
+    addClientCommand(voter, name, description).option(
+      "--timeout <seconds>",
+      "give up after this time without progress",
+      integerOf,
+      30,
+    );
+  const withPlacement = (added: Command): Command =>
+    added
+      .addOption(
+        new Option("--region <name>", "on Cloudflare: where to create the controller").choices(
+          HINTS,
+        ),
+      )
+      .option(
+        "--port <port>",
+        "on Cloudflare: the port at which bridges offer this controller to brokers",
+        integerOf,
+      );
+  withPlacement(command("add", "wait until a controller has caught up, and make it a voter"))
+    .argument("<id>", "node id of the controller; on Cloudflare the command creates it", nodeIdOf)
+    .action(
+      run((client, id: number, options: ChangeOptions) =>
+        change(client, options, (changes) => changes.add(id)),
+      ),
+    );
+  command(
+    "remove",
+    "remove a voter from the quorum; if it is the leader, another voter takes over first",
+  )
+    .argument("<id>", "node id of the controller", nodeIdOf)
+    .addOption(yesOption())
+    .action(run(remove));
+  command("lead", "make a voter the leader")
+    .argument("<id>", "node id of the controller", nodeIdOf)
+    .action(
+      run((client, id: number, options: ChangeOptions) =>
+        change(client, options, (changes) => changes.lead(id)),
+      ),
+    );
+  withPlacement(
+    command(
+      "replace",
+      "replace a voter with another controller, or with the same one after the loss of its disk",
+    ),
+  )
+    .argument("<old-id>", "node id of the voter", nodeIdOf)
+    .argument(
+      "[new-id]",
+      "node id of the new controller; by default the same, as after the loss of a disk",
+      nodeIdOf,
+    )
+    .addOption(yesOption())
+    .action(run(replace));
+}
+
+async function remove(client: QuorateClient, id: number, options: ChangeOptions) {
+  await confirmDeletion(client, id, options);
+  return change(client, options, (changes) => changes.remove(id));
+}
+
+async function replace(
+  client: QuorateClient,
+  oldId: number,
+  newId: number | undefined,
+  options: ChangeOptions,
+) {
+  await confirmDeletion(client, oldId, options);
+  return change(client, options, (changes) => changes.replace(oldId, newId ?? oldId));
+}
+
+/** On its own machine a former voter keeps its storage, and can be added again. */
+async function confirmDeletion(client: QuorateClient, id: number, options: ConfirmOptions) {
+  if (options.yes || !isHosted((await client.quorum.get()).value)) return;
+  await confirm(options, `This removes controller ${id} from the voters and deletes its storage.`);
+}
+
+async function change(
+  client: QuorateClient,
+  { region, port, timeout }: ChangeOptions,
+  action: (changes: VoterChanges) => Promise<void>,
+): Promise<Output> {
+  const changes = new VoterChanges(client, {
+    print: report,
+    onCatchUp: hasProgress() ? showProgress : undefined,
+    wait,
+    timeoutMs: 1000 * timeout,
+    placement: { region, port },
+  });
+  await action(changes);
+  return { value: await changes.printTolerance(), lines: [] };
+}
+
+function nodeIdOf(text: string): number {
+  if (/^\d+$/.test(text) && Number(text) < 2 ** 31) return Number(text);
+  throw new InvalidArgumentError("Expected a node id from 0 to 2147483647.");
+}

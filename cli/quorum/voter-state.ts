@@ -1,0 +1,120 @@
+// Which controllers fetch from the leader, how many failures the quorum survives, and `quorate voter list`.
+
+import type { KafkaQuorum, QuorumReplica } from "../../client/generated/types.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
+import { counted } from "../../client/sentences/words.ts";
+import { listOutput, type Output } from "../command/output.ts";
+
+export type Wait = (delayMs: number) => Promise<unknown>;
+
+export interface VoterState {
+  readonly quorum: KafkaQuorum;
+  /** Whether a replica of `quorum` has fetched while the command watched. */
+  isRunning(replica: QuorumReplica): boolean;
+}
+
+export const POLL_MS = 250;
+/** Several times the interval at which an idle follower fetches. */
+const WATCH_MS = 3000;
+
+/**
+ * Watches the quorum until the voters and the observers with `observerIds` have fetched, for 3 s at most. The time of the last
+ * fetch alone would count a controller that has just stopped.
+ */
+export async function watchVoters(
+  client: QuorateClient,
+  wait: Wait,
+  observerIds: readonly number[] = [],
+): Promise<VoterState> {
+  const { value: first } = await client.quorum.get();
+  const before = new Set([...first.voters, ...first.observers].map(lastFetchOf));
+  const isRunning = (replica: QuorumReplica): boolean =>
+    replica.is_leader ||
+    (replica.last_fetch_timestamp_ms >= 0 && !before.has(lastFetchOf(replica)));
+  let quorum = first;
+  for (let waitedMs = 0; waitedMs < WATCH_MS; waitedMs += POLL_MS) {
+    if ([...quorum.voters, ...observersAmong(quorum, observerIds)].every(isRunning)) break;
+    await wait(POLL_MS);
+    quorum = (await client.quorum.get()).value;
+  }
+  return { quorum, isRunning };
+}
+
+function lastFetchOf(replica: QuorumReplica): string {
+  return `${replica.replica_id} ${replica.directory_id} ${replica.last_fetch_timestamp_ms}`;
+}
+
+/** The observers with these ids, the one with the latest fetch first. */
+export function observersAmong(
+  { observers }: KafkaQuorum,
+  ids: readonly number[],
+): QuorumReplica[] {
+  return observers
+    .filter(({ replica_id: id }) => ids.includes(id))
+    .sort((a, b) => b.last_fetch_timestamp_ms - a.last_fetch_timestamp_ms);
+}
+
+/** Whether the controller of `voter` fetches with another directory than the voter's, so that it has no vote. */
+export function awaitsReplacement(quorum: KafkaQuorum, voter: QuorumReplica): boolean {
+  const [observer] = observersAmong(quorum, [voter.replica_id]);
+  if (observer === undefined || voter.is_leader) return false;
+  return observer.last_fetch_timestamp_ms - voter.last_fetch_timestamp_ms > WATCH_MS;
+}
+
+/** What to do about a voter for which `awaitsReplacement` holds. */
+export function replacementAdvice(id: number): string {
+  return `Controller ${id} runs with a new directory, which is not a voter yet. Run \`quorate voter replace ${id}\`.`;
+}
+
+export function voterIdsText({ voters }: KafkaQuorum): string {
+  return voters
+    .map(({ replica_id: id }) => id)
+    .sort((a, b) => a - b)
+    .join(", ");
+}
+
+export function toleranceLine({ quorum, isRunning }: VoterState): string {
+  const { voters } = quorum;
+  const silent = voters.filter((voter) => !isRunning(voter));
+  const spare = voters.length - silent.length - Math.floor(voters.length / 2) - 1;
+  return [
+    `Voters: ${voterIdsText(quorum)}.`,
+    ...silent.map(({ replica_id: id }) => `Controller ${id} does not fetch.`),
+    `The quorum survives ${spare > 0 ? counted(spare, "failure") : "no failure"}.`,
+  ].join(" ");
+}
+
+/** The voters, and the observers that are registered as controllers. */
+export async function listVoters(client: QuorateClient, wait: Wait): Promise<Output> {
+  const controllers = await client.controllers.list().all();
+  const ids = controllers.map(({ controller_id: id }) => id);
+  const state = await watchVoters(client, wait, ids);
+  const { quorum, isRunning } = state;
+  const item = (replica: QuorumReplica, role: string) => {
+    const isOwn = ({ controller_id }: { controller_id: number }) =>
+      controller_id === replica.replica_id;
+    const found = quorum.endpoints.find(isOwn) ?? controllers.find(isOwn)?.listeners[0];
+    const address = found === undefined ? null : `${found.host}:${found.port}`;
+    return { ...replica, role, address, is_fetching: isRunning(replica) };
+  };
+  const byId = (a: QuorumReplica, b: QuorumReplica) => a.replica_id - b.replica_id;
+  const items = [
+    ...quorum.voters.toSorted(byId).map((one) => item(one, one.is_leader ? "leader" : "voter")),
+    ...observersAmong(quorum, ids)
+      .sort(byId)
+      .map((one) => item(one, "observer")),
+  ];
+  const { lines } = listOutput(
+    items,
+    {
+      CONTROLLER: (one) => one.replica_id,
+      ROLE: (one) => one.role,
+      ADDRESS: (one) => one.address ?? "-",
+      DIRECTORY: (one) => one.directory_id,
+      LAG: (one) => one.lag,
+      FETCHES: (one) => (one.is_fetching ? "yes" : "no"),
+    },
+    "No voters.",
+  );
+  return { value: items, lines: [...lines, "", toleranceLine(state)] };
+}

@@ -1,0 +1,90 @@
+// `quorate verify`: checks the storage of all controllers and compares their states, in a running quorum or in a data folder.
+
+import { type Command, Option } from "commander";
+import type { QuorateClient } from "../../client/quorate-client.ts";
+import {
+  isIntact,
+  type Result,
+  resultLines,
+  resultValue,
+} from "../../host/restore/verify/result.ts";
+import { requireNodeSqlite } from "../../host/storage/databases/node-version.ts";
+import { addClientCommand, clientOf, type GatewayOptions } from "../command/client-command.ts";
+import { note, show } from "../command/output.ts";
+import { awaitsReplacement, replacementAdvice } from "../quorum/voter-state.ts";
+
+interface VerifyOptions extends GatewayOptions {
+  readonly data?: string;
+}
+
+const NOT_INTACT_STATUS = 2;
+/** A shorter verification prints no progress. */
+const PROGRESS_INTERVAL_MS = 3000;
+
+export function addVerifyCommand(program: Command): void {
+  addClientCommand(
+    program,
+    "verify",
+    "check the storage of all controllers for damage, and that they have the same metadata",
+  )
+    .addOption(
+      new Option(
+        "--data <folder>",
+        "check this data folder of a stopped quorum instead; changes nothing",
+      ),
+    )
+    .action(async (options: VerifyOptions) => {
+      const { data } = options;
+      const print = (result: Result): void => {
+        show({ value: resultValue(result), lines: resultLines(result) });
+        if (!isIntact(result)) process.exitCode = NOT_INTACT_STATUS;
+      };
+      const onProgress = progressPrinter();
+      if (data === undefined) return print(await verifyQuorum(clientOf(options), onProgress));
+      requireNodeSqlite();
+      const { verifyFolder } = await import("../../host/restore/verify/verify-folder.ts");
+      print(await verifyFolder(data, onProgress));
+    });
+}
+
+/** Verifies a running quorum. Damage counts even if its repair has ended before the verification. */
+export async function verifyQuorum(
+  client: QuorateClient,
+  onProgress: (line: string) => void,
+  nowMs: () => number = () => performance.now(),
+): Promise<Result> {
+  const startedMs = nowMs();
+  const { value } = await client.quorum.verify({
+    onProgress({ voters }) {
+      const parts = voters.map(({ controller_id, state, detail }) => {
+        return `controller ${controller_id}: ${state}${detail === null ? "" : ` (${detail})`}`;
+      });
+      onProgress(parts.join("; "));
+    },
+  });
+  const elapsedMs = nowMs() - startedMs;
+  // The leader reaches a voter by its address, where a controller with a new directory also responds.
+  const { value: quorum } = await client.quorum.get();
+  const replaced = quorum.voters.filter((voter) => awaitsReplacement(quorum, voter));
+  const controllers = value.voters.map(
+    ({ controller_id: id, state, digest, detail, last_repair }) => {
+      if (replaced.some(({ replica_id }) => replica_id === id)) {
+        return { id, state: "unavailable", digest: null, detail: replacementAdvice(id) } as const;
+      }
+      if (state !== "equal" || last_repair === null || last_repair.age_ms > elapsedMs) {
+        return { id, state, digest, detail };
+      }
+      return { id, state: "repaired", digest, detail: last_repair.fault } as const;
+    },
+  );
+  return { isRunning: true, endOffset: value.end_offset, controllers };
+}
+
+function progressPrinter(): (line: string) => void {
+  let printedMs = performance.now();
+  return (line) => {
+    if (performance.now() - printedMs < PROGRESS_INTERVAL_MS) return;
+    printedMs = performance.now();
+    note(line);
+  };
+}

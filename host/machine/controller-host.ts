@@ -1,0 +1,250 @@
+// The host of `quorate controller`: it checks and locks the metadata directory, and keeps the controller and its gateway running.
+
+import { realpathSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { builtWorker } from "#worker";
+import { membershipOf } from "../../src/controller/config/membership.ts";
+import {
+  addressWarnings,
+  type ControllerFile,
+  listenerText,
+  readControllerFile,
+  readDocument,
+} from "../controller/controller-file.ts";
+import {
+  ControllerProcess,
+  type ControllerProcessOptions,
+  socketPaths,
+} from "../controller/controller-process.ts";
+import { HttpService } from "../controller/http-service.ts";
+import {
+  advertisedProperties,
+  type Certificates,
+  openCertificates,
+  openNetwork,
+} from "../controller/network.ts";
+import { describeQuorum, OtherVoters } from "../controller/other-voters.ts";
+import {
+  completeWhileStopped,
+  followReplacements,
+  type RunningController,
+} from "../controller/recovered-directory.ts";
+import { openSocketFolder } from "../controller/socket-folder.ts";
+import { otherControllers, startUndecided } from "../controller/undecided-start.ts";
+import { type WriteLine, writeEvent } from "../output/write-event.ts";
+import { lockForHost } from "../storage/data/data-lock.ts";
+import {
+  allowFirstStart,
+  endFirstStart,
+  hasApacheLog,
+  isFirstStart,
+  isMetadataDirectory,
+  isUndecided,
+} from "../storage/data/metadata-directory.ts";
+import { databaseOf, processFolder } from "../storage/databases/controller-databases.ts";
+import { requireNodeSqlite } from "../storage/databases/node-version.ts";
+import { openLocalToken } from "../storage/secrets/local-access.ts";
+import { flush } from "../storage/secrets/private-files.ts";
+import { watchClock } from "../workerd/clock-watch.ts";
+import { Recoveries } from "../workerd/recoveries.ts";
+import { DATABASE_MISSING, unsupportedStorageIn } from "../workerd/storage-guard.ts";
+import { Supervisor } from "../workerd/supervisor.ts";
+
+/** A failure that a restart does not cure: the operator must change the properties or the directory. */
+export class PermanentError extends Error {}
+
+export interface StartOptions {
+  /** Properties as `name=value`. */
+  readonly override?: readonly string[];
+  /** Converts the directory if it is that of a stopped Apache controller. */
+  readonly adopt?: boolean;
+}
+
+interface Setup {
+  readonly file: ControllerFile;
+  readonly certificates: Certificates;
+}
+
+/** What all runs of the process have in common. */
+type CommonOptions = Omit<ControllerProcessOptions, "recoveries">;
+
+const FIRST_PAUSE_MS = 1000;
+/** Longer than the Worker waits for a successor. It ends the wait for a process that hangs. */
+const MAX_HANDOVER_MS = 5000;
+const PROCESS_NAME = "workerd";
+const OPEN_API =
+  'Unlike an Apache controller, this one has an HTTP API, at which every process of this machine has all permissions. See "Protect the HTTP API" in docs/operating/migration.md.';
+
+/** Resolves when the controller accepts connections. Rejects with a PermanentError for invalid properties or directories. */
+export async function startController(
+  path: string,
+  options: StartOptions,
+  writeLine: WriteLine,
+): Promise<RunningController> {
+  const { file, certificates } = await readSetup(path, options, writeLine).catch((cause: Error) => {
+    throw new PermanentError(cause.message, { cause });
+  });
+  const { metadataDirectory, node, properties, networkWarnings } = file;
+  const { nodeId } = node;
+  const place = await claimFolder(metadataDirectory, "Stop that controller first.");
+  // Another command may have changed the directory before it was locked.
+  const document = readDocument(file);
+  const source = await builtWorker();
+  const common = { ...place, nodeId, document, properties, networkWarnings, source };
+  const others = otherControllers(file, document);
+  if (isUndecided(metadataDirectory) && others.length === 0) allowFirstStart(metadataDirectory);
+  if (isFirstStart(metadataDirectory)) await formatDatabase(metadataDirectory, common);
+  const localToken = file.needsLocalToken ? openLocalToken(place.folder) : undefined;
+  const listener = { ...node.httpListener, localToken };
+  const http = new HttpService({ ...common, listener, certificates, writeLine });
+  const bound = await openNetwork(file, certificates, { ...place, writeLine });
+  common.properties = await advertisedProperties(file, bound);
+  const network = { listeners: bound.map(listenerText), httpUrl: await http.listen() };
+  const start = (write: WriteLine) => supervise(file, common, http, write);
+  const running = isUndecided(metadataDirectory)
+    ? await startUndecided({ ...common, others, writeLine }, start, async (isNew) => {
+        if (!isNew) return endFirstStart(metadataDirectory);
+        allowFirstStart(metadataDirectory);
+        await formatDatabase(metadataDirectory, common);
+      })
+    : await start(writeLine);
+  const { clusterId } = document;
+  writeEvent(writeLine, "controller-started", { controllerId: nodeId, clusterId, ...network });
+  const { failed, stop } = followReplacements(metadataDirectory, running, () => {
+    writeEvent(writeLine, "directory-replaced", { controllerId: nodeId });
+    return supervise(file, { ...common, document: readDocument(file) }, http, writeLine);
+  });
+  return { failed, stop: () => stop().then(() => http.stop()) };
+}
+
+async function readSetup(
+  path: string,
+  { override, adopt }: StartOptions,
+  writeLine: WriteLine,
+): Promise<Setup> {
+  const file = readControllerFile(path, override);
+  const { metadataDirectory: directory } = file;
+  await completeWhileStopped(directory);
+  // Before the adoption, so that unusable stores leave the directory to Apache.
+  const certificates = await openCertificates(file, writeLine);
+  if (adopt && hasApacheLog(directory) && !isMetadataDirectory(directory)) {
+    requireNodeSqlite();
+    const { adoptDirectory } = await import("../restore/adopt/adopt.ts");
+    const { checkStart } = await import("../restore/adopt/start-check.ts");
+    const adopted = await adoptDirectory(file, async (peers) => {
+      for (const reason of await checkStart(file, certificates, peers))
+        writeEvent(writeLine, "configuration-warning", { reason });
+    });
+    writeEvent(writeLine, "directory-adopted", adopted);
+    if (!file.config.httpAuthenticationRequired && !file.needsLocalToken)
+      writeEvent(writeLine, "configuration-warning", { reason: OPEN_API });
+  }
+  // Refuses an unformatted or foreign directory before the lock adds a file to it.
+  readDocument(file);
+  for (const reason of [...file.warnings, ...addressWarnings(file)])
+    writeEvent(writeLine, "configuration-warning", { reason });
+  return { file, certificates };
+}
+
+/** Locks the directory until this process exits. `advice` ends the error if it is in use. */
+export async function claimFolder(
+  metadataDirectory: string,
+  advice: string,
+): Promise<Pick<CommonOptions, "folder" | "sockets" | "lockDescriptor">> {
+  const lock = await lockForHost(metadataDirectory, processFolder(metadataDirectory), advice);
+  const folder = realpathSync(processFolder(metadataDirectory));
+  const sockets = openSocketFolder(join(folder, "sockets"));
+  process.once("exit", () => {
+    sockets.remove();
+    lock.release();
+  });
+  return { folder, sockets: socketPaths(sockets.path), lockDescriptor: lock.descriptor };
+}
+
+/**
+ * Only this run of the process may format an empty database. It has no network, so the controller gives no vote and no
+ * acknowledgement that a repetition after a crash could forget.
+ */
+async function formatDatabase(directory: string, common: CommonOptions): Promise<void> {
+  const first = new ControllerProcess({
+    ...common,
+    recoveries: new Recoveries([common.nodeId], undefined),
+  });
+  await first.restart();
+  await first.kill();
+  if (first.failure !== null) throw new Error(`Cannot create the database: ${first.failure}`);
+  // SQLite has flushed its files, but not the new folders above them.
+  const parent = dirname(databaseOf(common.folder, common.nodeId));
+  for (const folder of [parent, dirname(parent), common.folder]) flush(folder);
+  endFirstStart(directory);
+}
+
+async function supervise(
+  file: ControllerFile,
+  common: CommonOptions,
+  http: HttpService,
+  writeLine: WriteLine,
+): Promise<RunningController> {
+  const { nodeId, document, sockets } = common;
+  const { bootstrapVoters, bootstrapServers } = membershipOf(
+    nodeId,
+    document,
+    file.config.properties,
+  );
+  const others = bootstrapVoters.filter(({ id }) => id !== nodeId);
+  const addresses = [...others.flatMap(({ endpoints }) => endpoints), ...bootstrapServers];
+  // A quorum that began with one voter may have grown. Only the bootstrap servers can name the others then.
+  const isAlone =
+    bootstrapVoters.length === 1 && others.length === 0 && bootstrapServers.length <= 1;
+  const lost = Promise.withResolvers<Error>();
+  const supervisor = new Supervisor({
+    firstPauseMs: FIRST_PAUSE_MS,
+    consequence: "The controller cannot run",
+    print: writeLine,
+  });
+  const workerd: ControllerProcess = new ControllerProcess({
+    ...common,
+    lossIfEmpty: DATABASE_MISSING,
+    recoveries: new OtherVoters({
+      describe: () => describeQuorum(sockets.dialer, addresses),
+      onSpared: () => workerd.reconsiderDamage(),
+      onClosed: () => {
+        if (isAlone && !isUndecided(file.metadataDirectory)) lost.resolve(onlyVoterLost(file));
+      },
+    }),
+    onLine: (line) => {
+      writeLine(line);
+      const refusal = unsupportedStorageIn(line);
+      if (refusal !== null) lost.resolve(new PermanentError(refusal));
+    },
+    onExit: (reason) => supervisor.onExit(PROCESS_NAME, reason),
+  });
+  await workerd.restart();
+  if (workerd.failure !== null)
+    writeLine(`controller ${nodeId} cannot open its database: ${workerd.failure}`);
+  supervisor.add(PROCESS_NAME, workerd);
+  await http.startGateway();
+  const onSetBack = async (reason: string): Promise<void> => {
+    await workerd.prepareRestart();
+    supervisor.restart(PROCESS_NAME, reason);
+    http.restartGateway(reason);
+  };
+  const endWatch = watchClock("http://localhost", onSetBack, sockets.host);
+  return {
+    failed: Promise.race([lost.promise, supervisor.failed.then((reason) => new Error(reason))]),
+    async stop() {
+      endWatch();
+      supervisor.close();
+      const timer = setTimeout(() => void workerd.kill(), MAX_HANDOVER_MS);
+      await workerd.resign();
+      clearTimeout(timer);
+      await workerd.stop();
+    },
+  };
+}
+
+function onlyVoterLost({ metadataDirectory }: ControllerFile): PermanentError {
+  return new PermanentError(
+    `The database in ${metadataDirectory} is lost or damaged, and there is no other voter to recover from. The remaining files are kept. If voters were added, list all of them in controller.quorum.bootstrap.servers. Otherwise see "All controllers are lost" in docs/operating/runbook.md.`,
+  );
+}

@@ -1,0 +1,211 @@
+// The host of `quorate follow`: the processes of `quorate controller` without a Kafka listener, behind a dialer that only reads.
+
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { builtWorker } from "#worker";
+import { ZERO_UUID } from "../../src/base/uuid.ts";
+import { FOLLOWER_ID } from "../../src/controller/api/follower.ts";
+import type { FormatDocument } from "../../src/controller/api/format-document.ts";
+import {
+  controllerConfig,
+  STANDARD_AUTHORIZER,
+} from "../../src/controller/config/controller-config.ts";
+import { BOOTSTRAP_SERVERS } from "../../src/controller/properties/node-config.ts";
+import { AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
+import { addressText } from "../controller/controller-file.ts";
+import {
+  ControllerProcess,
+  type ControllerProcessOptions,
+} from "../controller/controller-process.ts";
+import type { ClusterOptions } from "../controller/follow/cluster-check.ts";
+import { checkCluster, UnreachableError } from "../controller/follow/cluster-check.ts";
+import { readSecurity } from "../controller/follow/command-config.ts";
+import { readOnlyFilter } from "../controller/follow/read-only-filter.ts";
+import { HttpService } from "../controller/http-service.ts";
+import type { RunningController } from "../controller/recovered-directory.ts";
+import { startSecuredDialer } from "../network/dialer/dialer.ts";
+import { parseEvent } from "../output/log-event.ts";
+import { type WriteLine, writeEvent } from "../output/write-event.ts";
+import { whileLocked } from "../storage/data/data-lock.ts";
+import { LOCK_FILE } from "../storage/data/kernel-lock.ts";
+import { FOLLOWER_FILE } from "../storage/data/metadata-directory.ts";
+import { localProperties, openLocalToken } from "../storage/secrets/local-access.ts";
+import { createPrivateFolder, writeDurableFile } from "../storage/secrets/private-files.ts";
+import { watchClock } from "../workerd/clock-watch.ts";
+import { Supervisor } from "../workerd/supervisor.ts";
+import { claimFolder, PermanentError } from "./controller-host.ts";
+
+export interface FollowOptions extends ClusterOptions {
+  readonly data: string;
+  readonly httpPort: number;
+  /** Those of `FOLLOWER_PROPERTIES`, and the cluster's defaults for configs. */
+  readonly property: Readonly<Record<string, string>>;
+}
+
+export interface RunningFollower extends RunningController {
+  readonly clusterId: string;
+  readonly httpUrl: string;
+  /** The file with the local token; undefined if the HTTP API requires none. */
+  readonly tokenFile: string | undefined;
+  readonly data: string;
+}
+
+const OTHER_FOLDER = "Use --data for another folder.";
+const PROCESS_NAME = "workerd";
+
+const FOLLOWER_PROPERTIES = {
+  // A week of the two NoOpRecords that Apache's controllers write each second, and the usual history.
+  "quorate.history.records": "1500000",
+  "metadata.max.retention.bytes": "1073741824",
+  "metadata.log.max.snapshot.interval.ms": "86400000",
+  // No election waits for a follower, and it may be far from its cluster.
+  "controller.quorum.fetch.timeout.ms": "5000",
+  "controller.quorum.request.timeout.ms": "5000",
+  "controller.quorum.retry.backoff.ms": "200",
+  // Without it the HTTP API would not list the ACLs.
+  "authorizer.class.name": STANDARD_AUTHORIZER,
+};
+
+/** Resolves when the HTTP API listens. The copy may still be empty then. */
+export async function startFollower(
+  options: FollowOptions,
+  writeLine: WriteLine,
+): Promise<RunningFollower> {
+  const data = resolve(options.data);
+  const properties = propertiesOf(options);
+  const security = await readSecurity(options.commandConfig, writeLine);
+  await createDataFolder(data);
+  const place = await claimFolder(data, OTHER_FOLDER);
+  const storedId = storedClusterId(data, options.clusterId);
+  await startSecuredDialer(place.sockets.dialer, { ...security, filter: readOnlyFilter });
+  const expectedId = storedId ?? options.clusterId;
+  const clusterId = await checkCluster(
+    place.sockets.dialer,
+    options.bootstrapController,
+    expectedId,
+  ).catch((error: Error) => {
+    // The copy is most useful while its cluster is down.
+    if (storedId === undefined || !(error instanceof UnreachableError)) throw error;
+    return storedId;
+  });
+  if (storedId === undefined)
+    writeDurableFile(join(data, FOLLOWER_FILE), JSON.stringify({ clusterId }));
+  const common = {
+    ...place,
+    nodeId: FOLLOWER_ID,
+    document: documentOf(clusterId),
+    properties,
+    networkWarnings: [],
+    source: await builtWorker(),
+  };
+  const needsToken =
+    options.commandConfig !== undefined && !(AUTHENTICATION_REQUIRED in options.property);
+  const listener = {
+    protocol: "http",
+    host: "127.0.0.1",
+    port: options.httpPort,
+    localToken: needsToken ? openLocalToken(place.folder) : undefined,
+  } as const;
+  const http = new HttpService({ ...common, listener, certificates: new Map(), writeLine });
+  const httpUrl = await http.listen();
+  const running = await supervise(common, http, writeLine);
+  writeEvent(writeLine, "follower-started", { clusterId, httpUrl });
+  return { ...running, clusterId, httpUrl, data, tokenFile: listener.localToken?.path };
+}
+
+function propertiesOf({ property, bootstrapController }: FollowOptions): Record<string, string> {
+  const opensApi = (name: string) => name === AUTHENTICATION_REQUIRED && property[name] === "false";
+  const fixed = Object.keys(property).find(
+    (name) => !opensApi(name) && /^(quorate\.http\.|controller\.listener\.)/.test(name),
+  );
+  if (fixed !== undefined) {
+    throw new Error(
+      `Invalid --property ${fixed}: a follower has no Kafka listener, and serves HTTP without access tokens on 127.0.0.1.`,
+    );
+  }
+  const bootstrap = { [BOOTSTRAP_SERVERS]: bootstrapController.map(addressText).join() };
+  const properties = localProperties({ ...FOLLOWER_PROPERTIES, ...property, ...bootstrap });
+  controllerConfig(properties);
+  return properties;
+}
+
+/** Marks an empty folder as that of a follower. Throws for a folder with other content. */
+async function createDataFolder(data: string): Promise<void> {
+  const path = join(data, FOLLOWER_FILE);
+  createPrivateFolder(data);
+  if (existsSync(path)) return;
+  const isForeign = (name: string): boolean =>
+    !name.startsWith(FOLLOWER_FILE) && ![LOCK_FILE, "lost+found"].includes(name);
+  if (readdirSync(data).some(isForeign))
+    throw new Error(`${data} is not empty, and was not created by quorate follow. ${OTHER_FOLDER}`);
+  await whileLocked(data, OTHER_FOLDER, () => {
+    if (!existsSync(path)) writeDurableFile(path, "{}");
+  });
+}
+
+/** Returns the id of the cluster whose copy the folder has. Throws if it differs from `givenId`. */
+function storedClusterId(data: string, givenId: string | undefined): string | undefined {
+  const path = join(data, FOLLOWER_FILE);
+  const { clusterId }: { clusterId?: string } = JSON.parse(readFileSync(path, "utf8"));
+  if (clusterId === undefined || clusterId === (givenId ?? clusterId)) return clusterId;
+  throw new Error(`${data} has a copy of the cluster ${clusterId}. Use --data for another folder.`);
+}
+
+/** A follower never leads, so it needs no bootstrap records. */
+function documentOf(clusterId: string): FormatDocument {
+  return {
+    clusterId,
+    node: { id: FOLLOWER_ID, directoryId: ZERO_UUID },
+    isFollower: true,
+    controllers: [],
+    metadataVersion: 0,
+    features: {},
+    accessToken: null,
+  };
+}
+
+async function supervise(
+  common: Omit<ControllerProcessOptions, "recoveries">,
+  http: HttpService,
+  writeLine: WriteLine,
+): Promise<RunningController> {
+  const rewound = Promise.withResolvers<Error>();
+  const consequence = "The follower cannot run";
+  const supervisor = new Supervisor({ firstPauseMs: 1000, consequence, print: writeLine });
+  const workerd = new ControllerProcess({
+    ...common,
+    // No quorum depends on the copy, so a damaged one is always replaced.
+    recoveries: { set: () => undefined, canSpare: () => true },
+    onLine: (line) => {
+      const event = parseEvent(line);
+      if (event?.event === "committed-records-lost")
+        rewound.resolve(rewoundError(String(event.detail).replace("committed-records: ", "")));
+      else writeLine(line);
+    },
+    onExit: (reason) => supervisor.onExit(PROCESS_NAME, reason),
+  });
+  await workerd.restart();
+  if (workerd.failure !== null)
+    writeLine(`The follower cannot open its database: ${workerd.failure}`);
+  supervisor.add(PROCESS_NAME, workerd);
+  await http.startGateway();
+  const onSetBack = (reason: string): void => {
+    supervisor.restart(PROCESS_NAME, reason);
+    http.restartGateway(reason);
+  };
+  const endWatch = watchClock("http://localhost", onSetBack, common.sockets.host);
+  return {
+    failed: Promise.race([rewound.promise, supervisor.failed.then((reason) => new Error(reason))]),
+    async stop() {
+      endWatch();
+      supervisor.close();
+      await Promise.all([workerd.stop(), http.stop()]);
+    },
+  };
+}
+
+function rewoundError(detail: string): PermanentError {
+  return new PermanentError(
+    `The cluster lacks records that this copy has (${detail}). It was probably formatted again or restored. The copy is kept. Use --data for another folder.`,
+  );
+}

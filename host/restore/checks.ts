@@ -1,0 +1,263 @@
+// The checks of the selected metadata: what new controllers cannot take over, and what would harm the brokers.
+
+import { LISTENER_NAME } from "../../src/controller/config/membership.ts";
+import { decodeRecord } from "../../src/protocol/metadata-record.ts";
+import { type Batch, readRecords } from "../../src/protocol/record-batch.ts";
+import { type Endpoint, endpointOn } from "../../src/raft/membership/voter-set.ts";
+import { SUPPORTED_FEATURES } from "../../src/state/features/features.ts";
+import { isLevel, levelName, METADATA_FEATURE } from "../../src/state/features/metadata-version.ts";
+import type { MetadataView } from "../../src/state/model/metadata-view.ts";
+import { topicNameRefusal } from "../../src/state/model/topic-name.ts";
+import { RowEdits } from "../../src/state/table/row-edits.ts";
+import { recordRow } from "../../src/state/table/rows/record-row.ts";
+import { RowKeys } from "../../src/state/table/rows/row-key.ts";
+import { isHost } from "../../workers/gateway/quorum/create-cluster.ts";
+import { listed } from "../output/table.ts";
+import { compareWithBrokers, type FollowerCopy } from "./broker-offsets.ts";
+import { isListening } from "./quorum-probe.ts";
+import type { ReplayedCopy } from "./replay.ts";
+import { RISK_NAMES, type RiskName } from "./risk-names.ts";
+import { compareEnds, type MetadataCopy } from "./sources/metadata-copy.ts";
+
+export interface Risk {
+  readonly name: RiskName;
+  readonly message: string;
+}
+
+/** What a recovery has found out before the other checks. */
+interface Recovered {
+  readonly risks: readonly Risk[];
+  /** The running controllers that were read. */
+  readonly runningIds: readonly number[];
+}
+
+type Copies = readonly MetadataCopy[];
+
+/** MIGRATION and PRE_MIGRATION of KIP-866. */
+const UNFINISHED_MIGRATIONS = [1, 2];
+export const UPGRADE =
+  "Run Kafka 3.9.1 or later on all nodes, and then `kafka-features.sh --bootstrap-server <broker> upgrade --metadata 3.9`.";
+const PLAINTEXT = 0;
+
+/** Throws for metadata that the controllers cannot continue. */
+export function requireSupported(replayed: ReplayedCopy): void {
+  requireValidHosts(formerControllers(replayed));
+  const [problem] = unsupportedMetadata(replayed);
+  if (problem !== undefined) throw new Error(problem);
+}
+
+/** The hosts are written into configuration files and printed commands. */
+export function requireValidHosts(controllers: ReturnType<typeof formerControllers>): void {
+  for (const { id, endpoints } of controllers) {
+    if (endpoints.every(({ host }) => isHost(host))) continue;
+    throw new Error(`Invalid host of controller ${id}. Allowed: a host name or an IP address.`);
+  }
+}
+
+/** Each feature level and migration that the controllers cannot continue, with the next step. */
+export function unsupportedMetadata({ view, store }: ReplayedCopy): string[] {
+  if (view.featureLevel(METADATA_FEATURE) === 0) {
+    const [topic] = [...view.searchTopics("")].filter((one) => one !== null);
+    if (view.brokers().length === 0 && topic === undefined)
+      return [
+        "The source has no metadata. Pass the directory of a node that has been started at least once.",
+      ];
+    return [
+      `The source has no ${METADATA_FEATURE}, so it comes from a release before Kafka 3.3. ${UPGRADE}`,
+    ];
+  }
+  const problems = [...view.features()].flatMap(([name, level]) => levelProblem(name, level) ?? []);
+  const record = new RowEdits(store, view.offset + 1).get(RowKeys.zkMigration, recordRow);
+  const migration = record?.type === "zkMigrationState" ? record.data.zkMigrationState : 0;
+  if (UNFINISHED_MIGRATIONS.includes(migration))
+    problems.push("The source is migrating from ZooKeeper. Finish that migration first.");
+  return problems;
+}
+
+function levelProblem(name: string, level: number): string | null {
+  const { minVersion = 0, maxVersion = 0 } =
+    SUPPORTED_FEATURES.find((range) => range.name === name) ?? {};
+  if (level >= minVersion && level <= maxVersion) return null;
+  if (name !== METADATA_FEATURE) {
+    return `Unsupported ${name}=${level}. Allowed: ${minVersion} to ${maxVersion}. Update Quorate, or lower the level with kafka-features.sh.`;
+  }
+  const allowed = `Allowed: ${levelName(minVersion)} to ${levelName(maxVersion)}.`;
+  if (level > maxVersion)
+    return `Unsupported ${name} of a release after ${levelName(maxVersion)}. ${allowed} Update Quorate.`;
+  return `Unsupported ${name} ${isLevel(level) ? levelName(level) : "before 3.3-IV3"}. ${allowed} ${UPGRADE}`;
+}
+
+/**
+ * Throws for topics in a snapshot that no controller would have created. The state machine trusts the leader that wrote a record,
+ * and brokers use the name of a topic as a path.
+ */
+export function requireValidTopics(batches: Iterable<Batch>): void {
+  for (const batch of batches) {
+    for (const { value } of batch.control ? [] : readRecords(batch)) {
+      const { type, data } = decodeRecord(value);
+      if (type === "topic") {
+        const refusal = topicNameRefusal(data.name);
+        if (refusal !== null) throw new Error(`${refusal.message}.`);
+      } else if (type === "partition" && !isReplicaList(data.replicas)) {
+        throw new Error(
+          `Invalid replicas of partition ${data.partitionId} of topic ${data.topicId}. Allowed: at least one, without duplicates.`,
+        );
+      }
+    }
+  }
+}
+
+function isReplicaList(replicas: readonly number[]): boolean {
+  return replicas.length > 0 && new Set(replicas).size === replicas.length;
+}
+
+/**
+ * The voters of the source. Those of a static quorum have no directory ids, and endpoints only if they have registered. A
+ * registration can be missing or outlast its voter, so the registrations stand for the voters only if nothing else names them.
+ */
+export function formerControllers({
+  voters,
+  staticVoterIds,
+  view,
+}: ReplayedCopy): readonly { id: number; directoryId?: string; endpoints: readonly Endpoint[] }[] {
+  if (voters.length > 0) return withSharedListenerFirst(voters);
+  const registered = new Map(view.controllers().map((one) => [one.controllerId, one.endpoints]));
+  const ids = staticVoterIds.length > 0 ? staticVoterIds : [...registered.keys()];
+  return withSharedListenerFirst(ids.map((id) => ({ id, endpoints: registered.get(id) ?? [] })));
+}
+
+/** During a change of the listener, the first endpoints of the controllers can belong to different listeners. */
+function withSharedListenerFirst<T extends { readonly endpoints: readonly Endpoint[] }>(
+  controllers: readonly T[],
+): T[] {
+  const known = controllers.filter(({ endpoints }) => endpoints.length > 0);
+  const shared = known[0]?.endpoints.find(({ name }) =>
+    known.every((one) => endpointOn(name, one) !== undefined),
+  );
+  const rank = ({ name }: Endpoint): number => (name === shared?.name ? 0 : 1);
+  return controllers.map((one) => ({
+    ...one,
+    endpoints: one.endpoints.toSorted((a, b) => rank(a) - rank(b)),
+  }));
+}
+
+/**
+ * Compares the selected metadata with all `copies`, and connects to the addresses of its controllers. If it is the copy of a
+ * follower and no other copies verify it, asks the brokers. `isComplete` if all of those confirm it.
+ */
+export async function findRisks(
+  replayed: ReplayedCopy,
+  copies: Copies,
+  {
+    recovery,
+    follower,
+  }: { readonly recovery?: Recovered | undefined; readonly follower?: FollowerCopy | undefined },
+): Promise<{ readonly risks: Risk[]; readonly isComplete: boolean }> {
+  // First, because the response of a broker is final only after the controllers have stopped.
+  const running = await sourceRunning(replayed, recovery?.runningIds ?? []);
+  const ofCopies = unverified(replayed, copies, recovery ? "" : ", those of brokers with --broker");
+  const { unreadBrokerIds } = coverageOf(replayed, copies);
+  const asked =
+    follower !== undefined && ofCopies !== null && unreadBrokerIds.length > 0
+      ? await compareWithBrokers(follower, replayed.view, unreadBrokerIds)
+      : null;
+  const found = (name: RiskName) =>
+    recovery?.risks.find((risk) => risk.name === name)?.message ?? null;
+  const messages: Record<RiskName, string | null> = {
+    unverified: asked === null ? ofCopies : asked.unverified,
+    "brokers-ahead": recovery
+      ? found("brokers-ahead")
+      : (brokersAhead(replayed, copies) ?? asked?.ahead ?? null),
+    "committed-loss": found("committed-loss"),
+    "data-loss": dataLoss(replayed, copies),
+    "source-running": running,
+    // Depends on the target.
+    unprotected: null,
+    listener: otherListener(replayed),
+  };
+  const risks = RISK_NAMES.flatMap((name) => {
+    const message = messages[name];
+    return message === null ? [] : [{ name, message }];
+  });
+  const isComplete = asked !== null && (messages.unverified ?? messages["brokers-ahead"]) === null;
+  return { risks, isComplete };
+}
+
+/** How many of the voters were read, and which registered brokers were not. */
+export function coverageOf(replayed: ReplayedCopy, copies: Copies) {
+  const nodes = copies.flatMap(({ node, end, isIncomplete }) =>
+    end.endOffset > 0 && !isIncomplete ? (node ?? []) : [],
+  );
+  const voters = formerControllers(replayed);
+  const read = voters.filter(({ id, directoryId }) =>
+    nodes.some((node) => node.id === id && node.directoryId === (directoryId ?? node.directoryId)),
+  );
+  const brokerIds = replayed.view.brokers().map(({ brokerId }) => brokerId);
+  const unreadBrokerIds = brokerIds.filter((id) => !nodes.some((node) => node.id === id));
+  return { voterCount: voters.length, readCount: read.length, unreadBrokerIds };
+}
+
+/** A majority of the voters has every committed record. The brokers have every record that has had an effect on messages. */
+function unverified(replayed: ReplayedCopy, copies: Copies, advice: string): string | null {
+  const { voterCount, readCount, unreadBrokerIds: unread } = coverageOf(replayed, copies);
+  if (2 * readCount > voterCount) return null;
+  if (replayed.view.brokers().length > 0 && unread.length === 0) return null;
+  const brokers =
+    unread.length === 0 ? "no broker is registered" : `brokers ${listed(unread)} were not compared`;
+  return `Newer metadata may exist: ${readCount} of ${voterCount} voters were read, and ${brokers}. Add their directories${advice}.`;
+}
+
+function brokersAhead({ id }: ReplayedCopy, copies: Copies): string | null {
+  const ahead = copies.filter(({ end }) => compareEnds(end, id) > 0);
+  const [newest] = ahead.toSorted((a, b) => compareEnds(b.end, a.end));
+  if (newest === undefined) return null;
+  const ids = listed(ahead.map(({ node, path }) => node?.id ?? path));
+  return `Brokers ${ids} have newer metadata and cannot follow the new controllers. To keep it, use ${newest.path} as a source of quorate recover.`;
+}
+
+function dataLoss({ view }: ReplayedCopy, copies: Copies): string | null {
+  const lost = copies.flatMap(({ node, partitions = [] }) =>
+    partitions
+      .filter(
+        ({ topicId, index }) => !view.partition(topicId, index)?.replicas.includes(node?.id ?? -1),
+      )
+      .map(({ name }) => `${name} on broker ${node?.id}`),
+  );
+  if (lost.length === 0) return null;
+  return `The metadata lacks replicas that brokers store and would discard: ${listed(lost)}.`;
+}
+
+/** A running minority that was read commits nothing more. */
+async function sourceRunning(
+  replayed: ReplayedCopy,
+  runningIds: readonly number[],
+): Promise<string | null> {
+  const voters = formerControllers(replayed);
+  const unread = voters.filter(({ id }) => !runningIds.includes(id));
+  const endpoints = (2 * unread.length < voters.length ? voters : unread).flatMap(
+    (voter) => voter.endpoints,
+  );
+  const results = await Promise.all(endpoints.map(isListening));
+  const open = endpoints.filter((_, i) => results[i]).map(({ host, port }) => `${host}:${port}`);
+  if (open.length === 0) return null;
+  return `A process listens on ${listed(open)}. Stop all former controllers: two quorums of one cluster would split its brokers.`;
+}
+
+/** The listeners of the controllers that differ from that of a hosted quorum. */
+export function otherListeners(view: MetadataView): string[] {
+  return view
+    .controllers()
+    .flatMap(({ endpoints }) => endpoints)
+    .filter(
+      ({ name, securityProtocol }) => name !== LISTENER_NAME || securityProtocol !== PLAINTEXT,
+    )
+    .map(({ name, securityProtocol }) =>
+      securityProtocol === PLAINTEXT ? name : `${name} with TLS or SASL`,
+    );
+}
+
+function otherListener({ view }: ReplayedCopy): string | null {
+  const others = otherListeners(view);
+  if (others.length === 0) return null;
+  return `The former controllers have the listener ${listed(others)}. The new ones have only ${LISTENER_NAME}:PLAINTEXT: change the configuration of the brokers and restart them.`;
+}

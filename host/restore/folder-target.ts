@@ -1,0 +1,169 @@
+// Writes the databases of all controllers into a data folder, for `quorate start`.
+
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { assert } from "../../src/base/assert.ts";
+import { tokenText } from "../../src/controller/api/access-token-text.ts";
+import type { FormatDocument } from "../../src/controller/api/format-document.ts";
+import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/config/administrator.ts";
+import { STANDARD_AUTHORIZER } from "../../src/controller/config/controller-config.ts";
+import { sqlStores } from "../../src/controller/node-stores.ts";
+import { MAX_SOURCE_EPOCH, takeoverEpoch } from "../../src/controller/restore/takeover.ts";
+import { SnapshotUpload } from "../../src/controller/snapshot-upload.ts";
+import { MAX_CONTROLLERS } from "../../workers/bindings/placement.ts";
+import { AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
+import { firstAccessToken } from "../../workers/gateway/auth/bootstrap.ts";
+import { restoredDocument } from "../../workers/gateway/backup/restore-cluster.ts";
+import { showProgress } from "../output/progress.ts";
+import { DEFAULT_CONTROLLER_IDS, writeControllerIds } from "../storage/data/controller-ids.ts";
+import { writeCreatedPort } from "../storage/data/created-port.ts";
+import { CLUSTER_ENTRIES, lockDataFolder, requireStopped } from "../storage/data/data-lock.ts";
+import { META_PROPERTIES } from "../storage/data/meta-properties.ts";
+import { completeReplacement, decideReplacement } from "../storage/data/replacement.ts";
+import { recordedProtection, recordProtection } from "../storage/data/start-properties.ts";
+import { databaseOf, singleFolder } from "../storage/databases/controller-databases.ts";
+import { NodeSql } from "../storage/databases/node-sql.ts";
+import { createPrivateFolder } from "../storage/secrets/private-files.ts";
+import { newSecret } from "../storage/secrets/secret-sources.ts";
+import type { FirstSnapshot } from "./first-snapshot.ts";
+import type { Source } from "./source.ts";
+import { fileParts } from "./sources/batch-file.ts";
+import { readDataFolder } from "./sources/data-folder.ts";
+import type { Workspace } from "./sources/workspace.ts";
+import { endpointsFor, firstPort, freeIds, type Target, type TargetOptions } from "./target.ts";
+
+export interface FolderOptions extends TargetOptions {
+  readonly data: string;
+  /** The node ids of the new controllers, ascending. */
+  readonly controllerIds?: readonly number[] | undefined;
+  /** Allows a folder that has a cluster. */
+  readonly replace?: boolean | undefined;
+}
+
+/** Throws if the quorum of the folder runs, or if the folder has a cluster that may not be replaced. */
+export function folderTarget(source: Source, options: FolderOptions, workspace: Workspace): Target {
+  const { data, replace = false } = options;
+  const { clusterId, snapshot } = source;
+  if (existsSync(join(data, META_PROPERTIES))) {
+    throw new Error(
+      `${data} is the directory of one node, not a data folder of \`quorate start\`. For a controller on its own machine, use quorate recover --config <its properties>.`,
+    );
+  }
+  requireStopped(data);
+  const { copies, errors } = readDataFolder(data, workspace);
+  if (copies.length + errors.length > 0 && !replace) {
+    throw new Error(
+      `${data} has a cluster. Use --replace to replace all its controllers, or --data for another folder.`,
+    );
+  }
+  const controllers = endpointsFor(idsFor(source, options), source, options);
+  const epochs = copies.map((copy) => copy.highestEpoch).filter((one) => one <= MAX_SOURCE_EPOCH);
+  const endOffset = Math.max(...copies.map(({ end }) => end.endOffset));
+  const replaced =
+    copies[0] && `, in place of cluster ${copies[0].clusterId} with end offset ${endOffset}`;
+  const isNewer = copies[0]?.clusterId === clusterId && endOffset > snapshot.id.endOffset;
+  const loss = isNewer
+    ? `. Its ${endOffset - snapshot.id.endOffset} further records will be lost`
+    : "";
+  return {
+    description: `data folder ${data}${replaced ?? ""}${loss}`,
+    controllers,
+    async write() {
+      const { document, epoch, accessToken } = await newRestore(source, controllers, epochs);
+      const aside = await install(source, document, options);
+      const kept = aside === null ? "" : ` The former data is in ${aside}.`;
+      const message = `Wrote all controllers with epoch ${epoch}.${kept} Start the quorum: quorate start --data ${data}`;
+      return { message, accessToken };
+    },
+  };
+}
+
+/** The document of new controllers, with a new token of the administrator. Their epoch is also above `replacedEpochs`. */
+export async function newRestore(
+  { clusterId, snapshot, highestEpoch, isComplete }: Source,
+  controllers: Target["controllers"],
+  replacedEpochs: readonly number[] = [],
+): Promise<{ document: FormatDocument; epoch: number; accessToken: string }> {
+  const timestampMs = Date.now();
+  const epoch = takeoverEpoch(Math.max(highestEpoch, ...replacedEpochs), timestampMs);
+  const origin = { restoreId: snapshot.sha256, snapshotId: snapshot.id, epoch, timestampMs };
+  const restore = { ...origin, ...(isComplete && { isComplete }) };
+  const { token, first } = await firstAccessToken(newSecret(), clusterId, DEFAULT_ADMIN_PRINCIPAL);
+  const document = restoredDocument({ clusterId, controllers, accessToken: first, restore });
+  return { document, epoch, accessToken: tokenText(token) };
+}
+
+/** By default the ids of the former controllers, unless they were too few to survive a failure. */
+function idsFor(source: Source, { controllerIds, controllers }: FolderOptions): readonly number[] {
+  const given = controllerIds ?? controllers?.map(({ id }) => id);
+  if (given !== undefined && given.length > MAX_CONTROLLERS)
+    throw new Error(`A data folder has at most ${MAX_CONTROLLERS} controllers.`);
+  const former = source.controllers.map(({ id }) => id);
+  const isKept = former.length >= DEFAULT_CONTROLLER_IDS.length && former.length <= MAX_CONTROLLERS;
+  return given ?? freeIds(isKept ? former : DEFAULT_CONTROLLER_IDS, source);
+}
+
+/** Returns the folder with the former controllers; null if there were none. */
+async function install(
+  source: Source,
+  document: FormatDocument,
+  options: FolderOptions,
+): Promise<string | null> {
+  const { data } = options;
+  const lock = await lockDataFolder(data, "Stop the quorum first.");
+  const ids = document.controllers.map(({ id }) => id);
+  try {
+    const aside = decideReplacement(data, CLUSTER_ENTRIES, (staging) => {
+      for (const id of ids)
+        writeDatabase(databaseOf(singleFolder(staging), id), source.snapshot, document);
+      writeControllerIds(staging, ids);
+      recordProtection(staging, {
+        ...(source.hasAcls && { "authorizer.class.name": STANDARD_AUTHORIZER }),
+        ...(source.isAuthenticationRequired && { [AUTHENTICATION_REQUIRED]: "true" }),
+        ...recordedProtection(data),
+      });
+      writeCreatedPort(staging, firstPort(source, options));
+    });
+    completeReplacement(data);
+    return aside;
+  } finally {
+    lock.release();
+  }
+}
+
+/** Completes a decided replacement in the folder of a stopped quorum. */
+export async function completeFolder(data: string): Promise<void> {
+  const lock = await lockDataFolder(data, "Stop the quorum first.");
+  try {
+    completeReplacement(data);
+  } finally {
+    lock.release();
+  }
+}
+
+/** Creates the database of a controller whose log starts at the snapshot. */
+export function writeDatabase(
+  path: string,
+  snapshot: FirstSnapshot,
+  document: FormatDocument,
+): void {
+  createPrivateFolder(dirname(path));
+  const sql = new NodeSql(path);
+  const file = { restoreId: snapshot.sha256, snapshotId: snapshot.id };
+  try {
+    sql.transactionSync(() => {
+      const stores = sqlStores(sql);
+      const upload = new SnapshotUpload(stores);
+      for (const part of fileParts(snapshot.path)) {
+        showProgress("Writing a controller", part.position, snapshot.sizeBytes);
+        const reply = upload.append({ ...file, ...part }, Date.now());
+        if (reply.kind === "refused") throw new Error(reply.message);
+      }
+      const problem = upload.end(document, true);
+      assert(problem === null, `Cannot write ${path}: ${problem}`);
+      stores.formats.save(document);
+    });
+  } finally {
+    sql.close();
+  }
+}

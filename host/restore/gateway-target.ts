@@ -1,0 +1,56 @@
+// Uploads the snapshot to the empty controllers of a deployment.
+
+import type { QuorateClient } from "../../client/quorate-client.ts";
+import { showProgress } from "../output/progress.ts";
+import type { Source } from "./source.ts";
+import { fileParts } from "./sources/batch-file.ts";
+import { endpointsFor, type Target, type TargetOptions } from "./target.ts";
+
+/** `client` has the bootstrap token. Throws if the deployment has another cluster. */
+export async function gatewayTarget(
+  source: Source,
+  options: TargetOptions,
+  { backups }: QuorateClient,
+): Promise<Target> {
+  const { sha256: restoreId, id, path, sizeBytes } = source.snapshot;
+  const { value: progress } = await backups.getRestore(restoreId);
+  const controllers = endpointsFor(progress.controller_ids, source, options);
+  const emptyCount = progress.empty_controller_ids.length;
+  const snapshotId = { end_offset: id.endOffset, epoch: id.epoch };
+  const missing = [
+    source.hasAcls && !progress.has_authorizer && "authorizer.class.name",
+    source.isAuthenticationRequired &&
+      !progress.is_authentication_required &&
+      "quorate.http.authentication.required",
+  ].filter((name) => name !== false);
+  const message = `The deployment lacks ${missing.join(" and ")}, so clients would get permissions that they did not have in the source.`;
+  return {
+    risks: missing.length === 0 ? [] : [{ name: "unprotected", message }],
+    description: `a deployment in which ${emptyCount} of ${controllers.length} controllers are empty`,
+    controllers,
+    async write() {
+      for (const { position, bytes } of emptyCount === 0 ? [] : fileParts(path)) {
+        showProgress("Uploading the snapshot", position, sizeBytes);
+        await backups.uploadPart(restoreId, position, {
+          ...snapshotId,
+          data: bytes.toString("base64"),
+        });
+      }
+      showProgress("Formatting the controllers");
+      const { value } = await backups.finishRestore(restoreId, {
+        ...snapshotId,
+        cluster_id: source.clusterId,
+        size_bytes: sizeBytes,
+        highest_epoch: source.highestEpoch,
+        ...(source.isComplete && { is_complete: true }),
+        controllers,
+        admin_principal: options.adminPrincipal,
+      });
+      const message =
+        emptyCount === 0
+          ? "The deployment was created from this source before. Nothing was changed."
+          : `Formatted all controllers with epoch ${value.epoch}. They load the metadata now.`;
+      return { message, accessToken: value.access_token };
+    },
+  };
+}

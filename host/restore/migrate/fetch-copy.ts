@@ -1,0 +1,184 @@
+// Fetches the committed metadata of a running cluster once, into a folder with the layout of Kafka's metadata directory.
+
+import { appendFileSync } from "node:fs";
+import type { Socket } from "node:net";
+import { join } from "node:path";
+import { ErrorCode, errorName } from "../../../src/base/error-code.ts";
+import { METADATA_TOPIC, METADATA_TOPIC_ID, ZERO_UUID } from "../../../src/base/uuid.ts";
+import { snapshotName } from "../../../src/controller/api/snapshots.ts";
+import type { Address } from "../../../src/controller/properties/node-config.ts";
+import { readBatches } from "../../../src/protocol/record-batch.ts";
+import type { Endpoint } from "../../../src/raft/membership/voter-set.ts";
+import { inMetadataTopic } from "../../../src/raft/metadata-partition.ts";
+import type { EpochEnd } from "../../../src/raft/storage/raft-log.ts";
+import { addressText } from "../../controller/controller-file.ts";
+import { FETCH_VERSION } from "../../controller/follow/cluster-check.ts";
+import { withConnection } from "../../network/dialer/dial.ts";
+import { call } from "../../network/dialer/handshake.ts";
+import { writeMetaProperties } from "../../storage/data/meta-properties.ts";
+import { METADATA_FOLDER } from "../../storage/data/metadata-directory.ts";
+import { createPrivateFolder } from "../../storage/secrets/private-files.ts";
+
+interface Cluster {
+  readonly dialerPath: string;
+  readonly clusterId: string;
+  readonly addresses: readonly Address[];
+}
+
+export interface DescribedQuorum {
+  readonly leaderId: number;
+  /** The log of a static quorum does not have them, and a controller can fail to register. */
+  readonly voters: readonly { readonly id: number; readonly endpoints: readonly Endpoint[] }[];
+  /** The voters that have not had the whole log within `MAX_LAG_MS`. */
+  readonly laggingIds: readonly number[];
+}
+
+/** A connection to a controller, and the epoch that it has named. */
+interface Session {
+  readonly socket: Socket;
+  readonly clusterId: string;
+  readonly leaderEpoch: number;
+}
+
+const TIMEOUT_MS = 600_000;
+const MAX_LAG_MS = 10_000n;
+const PART_BYTES = 8 * 1024 * 1024;
+const FETCH_SNAPSHOT_VERSION = 1;
+/** The first one with the endpoints of the voters. */
+const DESCRIBE_QUORUM_VERSION = 2;
+const EMPTY: EpochEnd = { endOffset: 0, epoch: 0 };
+
+/** Returns the path from `newPath` that has the copy, and the quorum that has sent it. Rejects if no active controller serves it to its end. */
+export async function fetchCopy(
+  { dialerPath, clusterId, addresses }: Cluster,
+  newPath: () => string,
+): Promise<DescribedQuorum & { readonly path: string }> {
+  const candidates = new Map(addresses.map((address) => [addressText(address), address]));
+  const failures: string[] = [];
+  // The loop also visits the leaders that it adds.
+  for (const [name, address] of candidates) {
+    try {
+      return await withConnection(
+        { dialerPath, timeoutMs: TIMEOUT_MS },
+        address,
+        async (socket) => {
+          const { partition, nodeEndpoints } = await fetchAt(
+            { socket, clusterId, leaderEpoch: 0 },
+            EMPTY,
+          );
+          for (const leader of nodeEndpoints) candidates.set(addressText(leader), leader);
+          const root = newPath();
+          writeMetaProperties(root, { clusterId, nodeId: -1, directoryId: ZERO_UUID });
+          createPrivateFolder(join(root, METADATA_FOLDER));
+          const { leaderEpoch } = partition.currentLeader;
+          await copyLog({ socket, clusterId, leaderEpoch }, join(root, METADATA_FOLDER));
+          return { path: root, ...(await describeQuorum(socket)) };
+        },
+      );
+    } catch (error) {
+      failures.push(`${name}: ${(error as Error).message}`);
+    }
+  }
+  throw new Error(
+    `No active controller has sent its log (${failures.join("; ")}). List all controllers, and repeat the command.`,
+  );
+}
+
+async function describeQuorum(socket: Socket): Promise<DescribedQuorum> {
+  const request = { topics: inMetadataTopic({}) };
+  const response = await call(
+    socket,
+    "describeQuorum",
+    DESCRIBE_QUORUM_VERSION,
+    request,
+    PART_BYTES,
+  );
+  const partition = response.topics[0]?.partitions[0];
+  if (partition?.errorCode !== ErrorCode.NONE)
+    throw new Error(errorName(partition?.errorCode ?? response.errorCode));
+  const voters = response.nodes.map(({ nodeId: id, listeners: endpoints }) => ({ id, endpoints }));
+  const { leaderId, currentVoters } = partition;
+  // The leader reports its own time for itself.
+  const nowMs =
+    currentVoters.find(({ replicaId }) => replicaId === leaderId)?.lastCaughtUpTimestamp ?? 0n;
+  const lagging = currentVoters.filter((one) => nowMs - one.lastCaughtUpTimestamp > MAX_LAG_MS);
+  return { leaderId, voters, laggingIds: lagging.map(({ replicaId }) => replicaId) };
+}
+
+async function copyLog(session: Session, folder: string): Promise<void> {
+  let [start, end] = [EMPTY, EMPTY];
+  for (let committed = 0; committed <= 0 || end.endOffset < committed; ) {
+    const { partition } = await fetchAt(session, end);
+    const { errorCode, snapshotId, records, highWatermark } = partition;
+    if (errorCode !== ErrorCode.NONE) throw new Error(errorName(errorCode));
+    if (snapshotId.epoch >= 0) {
+      start = { endOffset: Number(snapshotId.endOffset), epoch: snapshotId.epoch };
+      end = start;
+      await copySnapshot(session, start, join(folder, snapshotName(start)));
+      continue;
+    }
+    if (highWatermark <= 0n) throw new Error("it has committed nothing yet");
+    committed ||= Number(highWatermark);
+    const batches = [...readBatches(records ?? new Uint8Array(0))].filter(
+      ({ lastOffset }) => lastOffset < committed,
+    );
+    const last = batches.at(-1);
+    if (last === undefined && end.endOffset < committed)
+      throw new Error("its log does not continue");
+    const segment = join(folder, `${String(start.endOffset).padStart(20, "0")}.log`);
+    appendFileSync(segment, Buffer.concat(batches.map(({ bytes }) => bytes)));
+    if (last !== undefined) end = { endOffset: last.lastOffset + 1, epoch: last.leaderEpoch };
+  }
+}
+
+async function fetchAt(
+  { socket, clusterId, leaderEpoch }: Session,
+  { endOffset, epoch }: EpochEnd,
+) {
+  const position = {
+    currentLeaderEpoch: leaderEpoch,
+    fetchOffset: BigInt(endOffset),
+    lastFetchedEpoch: epoch,
+  };
+  const topics = [{ topicId: METADATA_TOPIC_ID, partitions: [{ partition: 0, ...position }] }];
+  const request = { clusterId, maxBytes: PART_BYTES, topics };
+  const { errorCode, responses, nodeEndpoints } = await call(
+    socket,
+    "fetch",
+    FETCH_VERSION,
+    request,
+    2 * PART_BYTES,
+  );
+  const partition = responses[0]?.partitions[0];
+  if (partition === undefined) throw new Error(errorName(errorCode));
+  return { partition, nodeEndpoints };
+}
+
+async function copySnapshot(
+  { socket, clusterId, leaderEpoch }: Session,
+  id: EpochEnd,
+  path: string,
+): Promise<void> {
+  const snapshotId = { endOffset: BigInt(id.endOffset), epoch: id.epoch };
+  for (let [position, size] = [0n, 1n]; position < size; ) {
+    const partitions = [{ partition: 0, currentLeaderEpoch: leaderEpoch, snapshotId, position }];
+    const request = {
+      clusterId,
+      maxBytes: PART_BYTES,
+      topics: [{ name: METADATA_TOPIC, partitions }],
+    };
+    const response = await call(
+      socket,
+      "fetchSnapshot",
+      FETCH_SNAPSHOT_VERSION,
+      request,
+      2 * PART_BYTES,
+    );
+    const part = response.topics[0]?.partitions[0];
+    if (!part?.unalignedRecords?.length)
+      throw new Error(errorName(part?.errorCode ?? response.errorCode));
+    appendFileSync(path, part.unalignedRecords);
+    position += BigInt(part.unalignedRecords.length);
+    size = part.size;
+  }
+}

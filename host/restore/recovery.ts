@@ -1,0 +1,124 @@
+// The source of `quorate recover`: all that is left of a quorum, also its running controllers, and what the selection loses.
+
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { QuorateError } from "../../client/http/quorate-error.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
+import { LISTENER_NAME } from "../../src/controller/config/membership.ts";
+import { endpointOn } from "../../src/raft/membership/voter-set.ts";
+import type { ControllerFile } from "../controller/controller-file.ts";
+import { explain } from "../output/explain.ts";
+import { isHostRunning } from "../storage/data/data-lock.ts";
+import { formerControllers } from "./checks.ts";
+import { assessLosses } from "./losses.ts";
+import { requireLostMajority, workingQuorum } from "./quorum-probe.ts";
+import { type Recovery, readCopies, type Source, selectSource, unlessDamaged } from "./source.ts";
+import { readDataFolder } from "./sources/data-folder.ts";
+import { readKafkaDirectory } from "./sources/kafka-directory.ts";
+import type { MetadataCopy } from "./sources/metadata-copy.ts";
+import { confirmedLeader, isUrl, readRunningControllers } from "./sources/running-controllers.ts";
+import type { Workspace } from "./sources/workspace.ts";
+
+export interface RecoveryOptions {
+  /** The client of the gateway at a URL among the sources. */
+  clientOf(url: string, clusterId?: string): QuorateClient;
+  /** The source to select in place of the most recent one. */
+  readonly use?: string | undefined;
+}
+
+interface Remains extends RecoveryOptions {
+  readonly paths: readonly string[];
+  /** The folder that the recovery replaces. It is a source too, if it has a log. */
+  readonly replaced: string | null;
+  readonly file: ControllerFile | null;
+}
+
+interface Found {
+  readonly copies: readonly MetadataCopy[];
+  readonly errors: readonly string[];
+}
+
+/** Throws if the quorum works, and if nothing is left of it. */
+export async function readRemains(remains: Remains, workspace: Workspace): Promise<Source> {
+  const { replaced, file, use } = remains;
+  const found = replaced === null ? [] : [readReplaced(replaced, workspace)];
+  for (const path of new Set(remains.paths)) {
+    if (isUrl(path)) found.push(await readGateway(path, remains, workspace));
+    else if (/^[\w.-]+:\d+$/.test(path) && !existsSync(path))
+      throw new Error(
+        `${path} is not a file or directory. For a running controller, pass the URL of its HTTP listener, including http:// or https://.`,
+      );
+    else if (!isSame(path, replaced))
+      found.push(unlessDamaged(path, () => readCopies(path, workspace)));
+  }
+  const errors = found.flatMap((one) => one.errors);
+  const all = withoutRepeats(found.flatMap(({ copies }) => copies));
+  if (all.length === 0) {
+    await requireLostMajority([], file);
+    const place = replaced === null ? [] : [`${replaced} has no log.`];
+    const advice =
+      "Pass every surviving source as an argument: directories of controllers or brokers, URLs of running controllers, and backups.";
+    throw new Error([...errors, ...place, advice].join(" "));
+  }
+  const candidates = all.filter(({ path }) => use === undefined || isSame(path, use));
+  if (candidates.length === 0)
+    throw new Error(`Invalid --use: ${use} is not one of the sources, or has no metadata log.`);
+  const isOwnRunning = file !== null && isHostRunning(file.metadataDirectory);
+  const runningIds = all.flatMap(({ isRunning, node }) => (isRunning && node?.id) ?? []);
+  const recovery: Recovery = {
+    notes: errors,
+    runningIds: [...runningIds, isOwnRunning && file.node.nodeId].filter((id) => id !== false),
+    async assess(selected, replayed, copies) {
+      // The probe has the security protocol of this listener.
+      const listenerName = file?.node.listeners[0].name ?? LISTENER_NAME;
+      const voters = formerControllers(replayed).flatMap(
+        (voter) => endpointOn(listenerName, voter) ?? voter.endpoints.slice(0, 1),
+      );
+      await requireLostMajority(voters, file, selected.clusterId);
+      return assessLosses(selected, replayed, copies);
+    },
+  };
+  return await selectSource(candidates, all, workspace, { recovery });
+}
+
+function readReplaced(folder: string, workspace: Workspace): Found {
+  if (!existsSync(folder)) return { copies: [], errors: [] };
+  const ofApache = readKafkaDirectory(folder);
+  const { copies, errors } =
+    ofApache === null ? readDataFolder(folder, workspace) : { copies: [ofApache], errors: [] };
+  return { copies: copies.filter(({ end }) => end.endOffset > 0), errors };
+}
+
+async function readGateway(
+  url: string,
+  { clientOf }: Remains,
+  workspace: Workspace,
+): Promise<Found> {
+  const fail = (cause: unknown): never => {
+    // The usual advice is --url, which is the target here.
+    if (
+      cause instanceof QuorateError &&
+      cause.status === null &&
+      !cause.message.includes("certificate")
+    )
+      throw new Error(`${cause.message}. If that controller is lost, omit its URL.`);
+    throw new Error(`Cannot read ${url}: ${explain(cause)}`);
+  };
+  const clusterId = await clientOf(url).cluster.id({ allowLostMajority: true }).catch(fail);
+  const client = clientOf(url, clusterId);
+  const leader = await confirmedLeader(client).catch(fail);
+  if (leader !== null) throw workingQuorum(leader.leader_id, leader.leader_epoch);
+  return await readRunningControllers(url, client, workspace).catch(fail);
+}
+
+/** Several gateways reach the same controller. */
+function withoutRepeats(copies: readonly MetadataCopy[]): MetadataCopy[] {
+  const keys = copies.map(
+    ({ node, end, isRunning }) => isRunning && JSON.stringify([node?.id, node?.directoryId, end]),
+  );
+  return copies.filter((_, index) => !keys[index] || keys.indexOf(keys[index]) === index);
+}
+
+function isSame(path: string, other: string | null): boolean {
+  return other !== null && resolve(path) === resolve(other);
+}

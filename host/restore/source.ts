@@ -1,0 +1,275 @@
+// Reads all copies of the metadata, selects the most recent one, and checks it.
+
+import { existsSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { DamageError } from "../../src/base/damage-error.ts";
+import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
+import { LISTENER_NAME } from "../../src/controller/config/membership.ts";
+import { MAX_SOURCE_EPOCH } from "../../src/controller/restore/takeover.ts";
+import type { Address } from "../../src/raft/membership/peer-endpoints.ts";
+import { MAX_END_OFFSET } from "../../workers/gateway/backup/backup-header.ts";
+import { requireStopped } from "../storage/data/data-lock.ts";
+import { FOLLOWER_FILE, METADATA_FOLDER } from "../storage/data/metadata-directory.ts";
+import { readSecretFile } from "../storage/secrets/secret-sources.ts";
+import { bridgeTokenRecord } from "./bridge-token.ts";
+import {
+  findRisks,
+  formerControllers,
+  type Risk,
+  requireSupported,
+  requireValidTopics,
+} from "./checks.ts";
+import { type FirstSnapshot, writeFirstSnapshot } from "./first-snapshot.ts";
+import { describeSource } from "./plan-lines.ts";
+import { type ReplayedCopy, replay } from "./replay.ts";
+import { readBackupFile } from "./sources/backup-file.ts";
+import { checkpointBatches, DamagedFileError } from "./sources/batch-file.ts";
+import { readDataFolder, readQuarantined } from "./sources/data-folder.ts";
+import { readKafkaDirectory } from "./sources/kafka-directory.ts";
+import { compareEnds, type MetadataCopy } from "./sources/metadata-copy.ts";
+import { isUrl, readFollower } from "./sources/running-controllers.ts";
+import type { Workspace } from "./sources/workspace.ts";
+
+/** The metadata from which new controllers start. */
+export interface Source {
+  readonly clusterId: string;
+  readonly snapshot: FirstSnapshot;
+  /** The highest epoch in any copy. */
+  readonly highestEpoch: number;
+  /** The former controllers, by id. */
+  readonly controllers: readonly ControllerEndpoint[];
+  /** See `MetadataCopy`. Empty if no copy has them. */
+  readonly bootstrapServers: readonly Address[];
+  /** The listener of their addresses. */
+  readonly listenerName: string;
+  readonly brokerIds: readonly number[];
+  readonly hasAcls: boolean;
+  readonly isAuthenticationRequired: boolean;
+  /** See `RestoreOrigin`. */
+  readonly isComplete: boolean;
+  readonly risks: readonly Risk[];
+  /** The description for the plan. */
+  readonly lines: readonly string[];
+}
+
+/** What `quorate recover` adds to the selection. */
+export interface Recovery {
+  readonly notes: readonly string[];
+  /** The running controllers that were read. */
+  readonly runningIds: readonly number[];
+  /** Throws if the quorum works. Returns further lines of the plan, and risks. */
+  assess(
+    selected: MetadataCopy,
+    replayed: ReplayedCopy,
+    copies: readonly MetadataCopy[],
+  ): Promise<Pick<Source, "lines" | "risks">>;
+}
+
+export interface SourceOptions {
+  /** The file with the token that `quorate follow` requires, if its URL is a source. */
+  readonly tokenFile?: string;
+  /** Client properties for the TLS listeners of brokers. */
+  readonly commandConfig?: string | undefined;
+  /** The file with the token of the bridges, which the new controllers will accept. */
+  readonly bridgeTokenFile?: string | undefined;
+}
+
+/** Selects among the copies at `paths`; those at `brokerPaths` are only compared. Throws if they cannot be used. */
+export async function readSource(
+  paths: readonly string[],
+  brokerPaths: readonly string[],
+  workspace: Workspace,
+  options: SourceOptions = {},
+): Promise<Source> {
+  const read = (path: string): MetadataCopy[] => {
+    if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) requireStopped(path);
+    return readCopies(path, workspace);
+  };
+  const token = options.tokenFile && readSecretFile(options.tokenFile);
+  const found = await Promise.all(
+    paths.map(async (path) =>
+      isUrl(path)
+        ? { copies: [await readFollower(path, workspace, token)], errors: [] }
+        : unlessDamaged(path, () => read(path)),
+    ),
+  );
+  const errors = found.flatMap((one) => one.errors);
+  const candidates = found
+    .flatMap(({ copies }) => copies)
+    .map((copy) => ({ ...copy, notes: [...(copy.notes ?? []), ...errors] }));
+  if (candidates.length === 0) throw new Error(errors.join("\n"));
+  const compared = brokerPaths.flatMap((path) => {
+    const {
+      copies,
+      errors: [error],
+    } = unlessDamaged(path, () => read(path));
+    // It was named for the checks that protect its messages, and they would be missing.
+    if (error !== undefined)
+      throw new Error(`${error} To continue without comparing it, leave it out.`);
+    return copies;
+  });
+  return await selectSource(candidates, [...candidates, ...compared], workspace, options);
+}
+
+/** The result of `read`, or the reason why the copy at `path` is not used. */
+export function unlessDamaged(path: string, read: () => MetadataCopy[]) {
+  try {
+    return { copies: read(), errors: [] };
+  } catch (error) {
+    if (!(error instanceof DamagedFileError)) throw error;
+    return { copies: [], errors: [`The copy in ${path} cannot be used. ${error.message}`] };
+  }
+}
+
+/** Selects among `candidates`, and compares the result with `all` copies. Throws if they cannot be used. */
+export async function selectSource(
+  candidates: readonly MetadataCopy[],
+  all: readonly MetadataCopy[],
+  workspace: Workspace,
+  { recovery, commandConfig, bridgeTokenFile }: SourceOptions & { readonly recovery?: Recovery },
+): Promise<Source> {
+  const { clusterId } = mostRecent(candidates);
+  const other = all.find((copy) => copy.clusterId !== clusterId);
+  if (other !== undefined) {
+    throw new Error(
+      `${other.path} belongs to cluster ${other.clusterId}, not to ${clusterId}. All sources must belong to the same cluster.`,
+    );
+  }
+  const highestEpoch = Math.max(...all.map((copy) => copy.highestEpoch));
+  if (highestEpoch > MAX_SOURCE_EPOCH) {
+    throw new Error(`Unsupported epoch ${highestEpoch}. Allowed: at most ${MAX_SOURCE_EPOCH}.`);
+  }
+  const { selected, damaged, ...intact } = replayIntact(candidates, workspace);
+  const { used, replayed } = withAccessTokens(selected, all, workspace) ?? {
+    used: selected,
+    ...intact,
+  };
+  // A damaged copy does not count as a voter that was read: it may have had the only newer records.
+  const copies = all.filter((copy) => !damaged.has(copy));
+  if (selected.end.endOffset > MAX_END_OFFSET) {
+    throw new Error(
+      `Unsupported end offset ${selected.end.endOffset}. Allowed: at most ${MAX_END_OFFSET}.`,
+    );
+  }
+  requireSupported(replayed);
+  const losses = await recovery?.assess(used, replayed, copies);
+  const notes = (recovery?.notes ?? []).map((note) => `Note: ${note}`);
+  const [acl] = replayed.view.acls();
+  const { risks, isComplete } = await findRisks(replayed, copies, {
+    recovery: recovery && losses && { ...recovery, ...losses },
+    follower: selected.isOfFollower ? { copy: selected, commandConfig } : undefined,
+  });
+  const facts = {
+    clusterId,
+    highestEpoch,
+    controllers: formerControllers(replayed)
+      .flatMap(({ id, endpoints }) =>
+        endpoints.slice(0, 1).map(({ host, port }) => ({ id, host, port })),
+      )
+      .sort((a, b) => a.id - b.id),
+    bootstrapServers:
+      [selected, ...all].find((copy) => copy.bootstrapServers?.length)?.bootstrapServers ?? [],
+    listenerName:
+      formerControllers(replayed).flatMap(({ endpoints }) => endpoints)[0]?.name ?? LISTENER_NAME,
+    brokerIds: replayed.view.brokers().map(({ brokerId }) => brokerId),
+    hasAcls: acl !== undefined,
+    isAuthenticationRequired: all.some((copy) => copy.isAuthenticationRequired),
+    risks,
+    isComplete,
+    lines: [
+      ...describeSource(replayed, selected, copies),
+      ...damaged.values(),
+      ...notes,
+      ...(isComplete ? ["Verified: no broker has applied a record that the copy lacks."] : []),
+      ...(losses?.lines ?? []),
+    ],
+  };
+  // Last, because it changes the replayed state.
+  const tokens = bridgeTokenFile ? [await bridgeTokenRecord(bridgeTokenFile, replayed)] : [];
+  const snapshot = writeFirstSnapshot(replayed, workspace.newPath(), tokens);
+  requireValidTopics(checkpointBatches(snapshot.path));
+  return { ...facts, snapshot };
+}
+
+/** Replays the most recent copy, or the next one if that is damaged. `damaged` has a line for each of those. */
+function replayIntact(
+  candidates: readonly MetadataCopy[],
+  workspace: Workspace,
+): { selected: MetadataCopy; replayed: ReplayedCopy; damaged: Map<MetadataCopy, string> } {
+  const damaged = new Map<MetadataCopy, string>();
+  for (;;) {
+    const selected = mostRecent(candidates.filter((copy) => !damaged.has(copy)));
+    try {
+      return { selected, replayed: replay(selected, workspace), damaged };
+    } catch (error) {
+      const { cause } = error as Error;
+      const isDamage = cause instanceof DamageError || cause instanceof DamagedFileError;
+      if (!isDamage || damaged.size + 1 === candidates.length) throw error;
+      const { node, path, end } = selected;
+      const copy = `${node === null ? path : `controller ${node.id} in ${path}`} with end offset ${end.endOffset}`;
+      damaged.set(
+        selected,
+        `Note: The copy of ${copy} is not used. ${cause.message.replace(/\.$/, "")}.`,
+      );
+    }
+  }
+}
+
+/**
+ * Kafka's snapshots omit access tokens. Replays the log of a broker on top of an earlier copy of a controller or a backup; null
+ * if it continues none.
+ */
+function withAccessTokens(
+  selected: MetadataCopy,
+  copies: readonly MetadataCopy[],
+  workspace: Workspace,
+): { used: MetadataCopy; replayed: ReplayedCopy } | null {
+  const { snapshot, batchesAfter } = selected;
+  if (snapshot === null || batchesAfter === undefined) return null;
+  const bases = copies.filter(
+    ({ kind, end }) => kind !== "kafka" && compareEnds(end, selected.end) < 0,
+  );
+  for (const base of bases.toSorted((a, b) => compareEnds(b.end, a.end))) {
+    const batches = function* () {
+      yield* base.batches();
+      yield* batchesAfter(base.end);
+    };
+    const used = { ...selected, kind: base.kind, snapshot: base.snapshot, batches };
+    try {
+      return { used, replayed: replay(used, workspace) };
+    } catch {
+      // The broker's own snapshot has everything else, and the plan names the loss.
+    }
+  }
+  return null;
+}
+
+function mostRecent(copies: readonly MetadataCopy[]): MetadataCopy {
+  return copies.reduce((best, copy) => (isBetter(copy, best) ? copy : best));
+}
+
+/** Of two equally recent copies Quorate's is better, because it has all access tokens. */
+function isBetter(copy: MetadataCopy, other: MetadataCopy): boolean {
+  const order = compareEnds(copy.end, other.end);
+  return order > 0 || (order === 0 && other.kind === "kafka" && copy.kind !== "kafka");
+}
+
+/** The copies in a directory of Kafka, a folder of Quorate or a backup. Throws if there is none. */
+export function readCopies(path: string, workspace: Workspace): MetadataCopy[] {
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats === undefined) throw new Error(`${path} does not exist.`);
+  const copy = stats.isDirectory()
+    ? (readKafkaDirectory(path) ?? readQuarantined(path, workspace))
+    : readBackupFile(path);
+  if (copy !== null) return [copy];
+  if (existsSync(join(path, FOLLOWER_FILE)))
+    throw new Error(
+      `${path} is the folder of a follower. Start quorate follow, and pass its URL instead.`,
+    );
+  const { copies, errors } = readDataFolder(path, workspace);
+  if (copies.length > 0) return copies.map((one) => ({ ...one, notes: errors }));
+  throw new Error(
+    errors[0] ??
+      `${path} has neither ${METADATA_FOLDER} nor the data of a Quorate cluster. Pass the log directory of each node as a separate argument.`,
+  );
+}

@@ -1,0 +1,116 @@
+// Reads the databases in a data folder, or in the metadata directory of one controller. Changes nothing in it.
+
+import { existsSync } from "node:fs";
+import { dirname } from "node:path";
+import type { Sql } from "../../../src/base/sql.ts";
+import { sqlSourceStores } from "../../../src/controller/node-stores.ts";
+import { bootstrapEndpointsOf } from "../../../src/controller/quorum/hosted-quorum.ts";
+import { type Batch, readBatches } from "../../../src/protocol/record-batch.ts";
+import type { RaftLog } from "../../../src/raft/storage/raft-log.ts";
+import type { Snapshot } from "../../../src/raft/storage/snapshot-store.ts";
+import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
+import { AUTHENTICATION_REQUIRED } from "../../../workers/gateway/auth/access.ts";
+import { controllerIdsOf } from "../../storage/data/controller-ids.ts";
+import { isHostRunning } from "../../storage/data/data-lock.ts";
+import { recordedProtection } from "../../storage/data/start-properties.ts";
+import {
+  databasePaths,
+  findDatabase,
+  incompletenessOf,
+} from "../../storage/databases/controller-databases.ts";
+import { databaseIn, lossOf, quarantinedDatabases } from "../../storage/databases/quarantine.ts";
+import type { MetadataCopy } from "./metadata-copy.ts";
+import type { Workspace } from "./workspace.ts";
+
+const READ_BYTES = 1024 * 1024;
+
+/**
+ * The copies of the formatted controllers, and an error for each database that is damaged or cannot be opened. A controller
+ * that has not recovered also has copies in quarantine.
+ */
+export function readDataFolder(
+  data: string,
+  workspace: Workspace,
+): { readonly copies: MetadataCopy[]; readonly errors: string[] } {
+  const isRunning = isHostRunning(data);
+  const intact: MetadataCopy[] = [];
+  const damaged: MetadataCopy[] = [];
+  const errors: string[] = [];
+  const read = (id: number, step: () => void): void => {
+    try {
+      step();
+    } catch (error) {
+      errors.push(`Cannot read controller ${id} in ${data}: ${(error as Error).message}`);
+    }
+  };
+  const open = (id: number, path: string | null, isInUse = false): MetadataCopy[] => {
+    const copy = path === null ? null : copyOf(workspace.openDatabase(path, { isInUse }), data, id);
+    return copy === null ? [] : [{ ...copy, isRunning }];
+  };
+  for (const id of controllerIdsOf(data)) {
+    read(id, () => {
+      const reason = incompletenessOf(data, id);
+      if (reason === null) return void intact.push(...open(id, findDatabase(data, id), isRunning));
+      errors.push(`Controller ${id} in ${data} is damaged, and may lack changes: ${reason}.`);
+      for (const path of damagedDatabases(data, id)) {
+        // Without a node, the copy does not count towards the majority that has every committed record.
+        const marked = { node: null, path: dirname(path) };
+        read(id, () => damaged.push(...open(id, path).map((copy) => ({ ...copy, ...marked }))));
+      }
+    });
+  }
+  return { copies: [...intact, ...damaged], errors };
+}
+
+/** The copy in one folder of a quarantine; null for another folder. It does not count as a voter that was read. */
+export function readQuarantined(folder: string, workspace: Workspace): MetadataCopy | null {
+  const database = databaseIn(folder);
+  return database === null ? null : copyOf(workspace.openDatabase(database), folder, null);
+}
+
+function damagedDatabases(data: string, id: number): string[] {
+  const paths = databasePaths(data, id);
+  const isRecovering = paths.some((path) => lossOf(path) !== null);
+  const quarantined = isRecovering ? paths.flatMap((path) => quarantinedDatabases(path, id)) : [];
+  return [...paths, ...quarantined].filter(existsSync);
+}
+
+function copyOf(sql: Sql, path: string, id: number | null): MetadataCopy | null {
+  const stores = sqlSourceStores(sql);
+  const { formats, log, elections } = stores;
+  const document = formats.load();
+  const node =
+    id === null ? null : (document?.node ?? document?.controllers.find((one) => one.id === id));
+  if (document === null || node === undefined) return null;
+  const snapshots = new Snapshots(stores.snapshots);
+  const from = (start: Snapshot | null) => ({
+    snapshot: start && { id: start, batches: () => snapshots.batches(start) },
+    batches: () => batchesFrom(log, start?.endOffset ?? 0),
+  });
+  const election = elections.load();
+  const copy: MetadataCopy = {
+    kind: "quorate",
+    path,
+    clusterId: document.clusterId,
+    // A voter that is fetching its log again lacks records that it has acknowledged.
+    node: election?.floor ? null : node,
+    end: { endOffset: log.endOffset, epoch: log.lastEpoch },
+    committedEndOffset: log.committedEndOffset,
+    highestEpoch: Math.max(elections.leaderEpoch(), log.lastEpoch),
+    ...from(snapshots.latest),
+    whole: () => ({ ...copy, ...from(log.startOffset === 0 ? null : (snapshots.live[0] ?? null)) }),
+    election,
+    excludesFormerVoters: document.restore?.excludesFormerVoters === true,
+    bootstrapServers: bootstrapEndpointsOf(document),
+    isAuthenticationRequired: AUTHENTICATION_REQUIRED in recordedProtection(path),
+  };
+  return copy;
+}
+
+function* batchesFrom(log: RaftLog, startOffset: number): Generator<Batch> {
+  for (let offset = startOffset; offset < log.endOffset; ) {
+    const batches = [...readBatches(log.read(offset, READ_BYTES, log.endOffset))];
+    yield* batches;
+    offset = (batches.at(-1)?.lastOffset ?? log.endOffset) + 1;
+  }
+}

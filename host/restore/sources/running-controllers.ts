@@ -1,0 +1,104 @@
+// Downloads the logs of the controllers that a gateway reaches, or that of a follower. That needs no leader, and is the only way on Cloudflare.
+
+import { createWriteStream } from "node:fs";
+import { pipeline } from "node:stream/promises";
+import * as v from "valibot";
+import { QuorateError } from "../../../client/http/quorate-error.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
+import { FOLLOWER_ID } from "../../../src/controller/api/follower.ts";
+import { COPY_HEADER } from "../../../workers/gateway/backup/controller-copy.ts";
+import { explain } from "../../output/explain.ts";
+import { checkpointBatches, fileBatches, firstLine } from "./batch-file.ts";
+import type { MetadataCopy } from "./metadata-copy.ts";
+import type { Workspace } from "./workspace.ts";
+
+const UNAVAILABLE = 503;
+
+/** The leader of the quorum behind a gateway; null if no majority confirms one. */
+export async function confirmedLeader({ quorum }: QuorateClient) {
+  const members = await quorum.listMembers().all();
+  const roles = members.flatMap(({ state }) => state?.role ?? []);
+  if (2 * roles.length <= members.length && !roles.includes("leader")) return null;
+  try {
+    return (await quorum.get()).value;
+  } catch (error) {
+    if (error instanceof QuorateError && error.status === UNAVAILABLE) return null;
+    throw error;
+  }
+}
+
+/** The copies of the controllers that respond with a log, and an error for each other one. */
+export async function readRunningControllers(
+  url: string,
+  client: QuorateClient,
+  workspace: Workspace,
+): Promise<{ readonly copies: MetadataCopy[]; readonly errors: string[] }> {
+  const copies: MetadataCopy[] = [];
+  const errors: string[] = [];
+  for (const { controller_id: id, state } of await client.quorum.listMembers().all()) {
+    if (state === null || state.log_end_offset <= 0) {
+      errors.push(
+        `Controller ${id} ${state === null ? "does not respond" : "has no usable log"} at ${url}.`,
+      );
+      continue;
+    }
+    try {
+      copies.push(await downloadCopy(client, { id, url }, workspace));
+    } catch (error) {
+      errors.push(`Cannot read controller ${id} at ${url}: ${explain(error)}`);
+    }
+  }
+  return { copies, errors };
+}
+
+/** The copy of `quorate follow` at `url`, with its uncommitted records. Rejects if another program responds there. */
+export async function readFollower(
+  url: string,
+  workspace: Workspace,
+  token?: string,
+): Promise<MetadataCopy> {
+  const client = new QuorateClient({ url, token, maxTries: 2 });
+  try {
+    const [member] = await client.quorum.listMembers().all();
+    if (member?.controller_id !== FOLLOWER_ID) throw new Error("It is a quorum.");
+    const copy = await downloadCopy(client, { id: FOLLOWER_ID, url }, workspace);
+    return { ...copy, node: null, isOfFollower: true };
+  } catch (error) {
+    throw new Error(
+      `Cannot read ${url}: ${(error as Error).message} A URL must be that of a running \`quorate follow\`.`,
+    );
+  }
+}
+
+export function isUrl(path: string): boolean {
+  return /^https?:\/\//.test(path);
+}
+
+async function downloadCopy(
+  client: QuorateClient,
+  { id, url }: { readonly id: number; readonly url: string },
+  workspace: Workspace,
+): Promise<MetadataCopy> {
+  const file = workspace.newPath();
+  await pipeline(client.backups.downloadCopy(id), createWriteStream(file, { mode: 0o600 }));
+  const { text, sizeBytes: start } = firstLine(file);
+  const header = v.parse(v.pipe(v.string(), v.parseJson(), COPY_HEADER), text);
+  const { size_bytes: sizeBytes = 0 } = header.snapshot ?? {};
+  return {
+    kind: "quorate",
+    path: url,
+    clusterId: header.cluster_id,
+    node: { id: header.controller_id, directoryId: header.directory_id },
+    end: { endOffset: header.end_offset, epoch: header.epoch },
+    highestEpoch: header.highest_epoch,
+    committedEndOffset: header.committed_end_offset,
+    snapshot: header.snapshot && {
+      id: { endOffset: header.snapshot.end_offset, epoch: header.snapshot.epoch },
+      batches: () => checkpointBatches(file, start, sizeBytes),
+    },
+    batches: () => fileBatches(file, start + sizeBytes),
+    bootstrapServers: header.bootstrap_servers,
+    isAuthenticationRequired: header.is_authentication_required,
+    isRunning: true,
+  };
+}

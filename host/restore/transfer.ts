@@ -1,0 +1,165 @@
+// The steps that `quorate recover`, `restore`, `migrate import` and `migrate export` share: read and check the source, print the plan, write the target.
+
+import type { QuorateClient } from "../../client/quorate-client.ts";
+import { takeoverBatches, takeoverEpoch } from "../../src/controller/restore/takeover.ts";
+import type { Address } from "../../src/raft/membership/peer-endpoints.ts";
+import { NO_ELECTION } from "../../src/raft/storage/election-store.ts";
+import { newVoters } from "../../workers/gateway/quorum/create-cluster.ts";
+import type { ControllerFile } from "../controller/controller-file.ts";
+import { writeMetaProperties } from "../storage/data/meta-properties.ts";
+import { hasReplacement } from "../storage/data/replacement.ts";
+import { completeController, controllerTarget } from "./controller-target.ts";
+import { directoriesTarget } from "./directories-target.ts";
+import { completeFolder, type FolderOptions, folderTarget } from "./folder-target.ts";
+import { gatewayTarget } from "./gateway-target.ts";
+import { directoryOf, type OutputOptions, outputTarget } from "./output-target.ts";
+import { type RecoveryOptions, readRemains } from "./recovery.ts";
+import { writeKafkaLog } from "./replica-storage.ts";
+import type { RiskName } from "./risk-names.ts";
+import { readSource, type Source, type SourceOptions } from "./source.ts";
+import { checkpointBatches } from "./sources/batch-file.ts";
+import { Workspace } from "./sources/workspace.ts";
+import { freeIds, type Target, type TargetOptions } from "./target.ts";
+
+/** Throws if the output exists. */
+export function kafkaTarget(source: Source, options: OutputOptions): Target {
+  return outputTarget(source, options, "Apache Kafka", async (staging, controllers) => {
+    return { epoch: writeDirectories(staging, source, controllers), accessToken: null };
+  });
+}
+
+/** Returns the new epoch. */
+function writeDirectories(
+  output: string,
+  { clusterId, snapshot, highestEpoch, listenerName }: Source,
+  controllers: Target["controllers"],
+): number {
+  const timestampMs = Date.now();
+  const epoch = takeoverEpoch(highestEpoch, timestampMs);
+  const voters = newVoters(controllers).map((voter) => ({ ...voter, listenerName }));
+  const batches = takeoverBatches({ snapshotId: snapshot.id, epoch, timestampMs }, voters);
+  const snapshots = [{ id: snapshot.id, batches: () => checkpointBatches(snapshot.path) }];
+  const election = { ...NO_ELECTION, leaderEpoch: epoch };
+  for (const { id, directoryId } of voters) {
+    writeKafkaLog(directoryOf(output, id), { start: snapshot.id, snapshots, batches, election });
+    writeMetaProperties(directoryOf(output, id), { clusterId, nodeId: id, directoryId });
+  }
+  return epoch;
+}
+
+export type TransferOptions = SourceOptions & {
+  /** Directories of brokers to compare the source with. */
+  readonly broker?: readonly string[];
+  readonly accept?: readonly RiskName[];
+  /** Without it, the transfer is a dry run. */
+  readonly execute?: boolean;
+  /** Only for the recovery of a quorum that has lost its majority. */
+  readonly recovery?: RecoveryOptions;
+} & (
+    | { readonly file: ControllerFile }
+    | FolderOptions
+    | (OutputOptions & { readonly server?: "kafka" | "quorate" })
+    | (TargetOptions & { readonly client: QuorateClient })
+  );
+
+/**
+ * Starts new controllers from the most recent copy at `paths`. Returns the administrator's new token, if there is one. Throws
+ * before any change if a check fails or a risk is not accepted, also in a dry run.
+ */
+export async function transfer(
+  paths: readonly string[],
+  options: TransferOptions,
+  print: (line: string) => void,
+): Promise<string | null> {
+  const { broker = [], accept = [], execute = false, recovery } = options;
+  const file = "file" in options ? options.file : null;
+  const replaced = file?.metadataDirectory ?? dataFolderOf(options);
+  if (replaced !== null && hasReplacement(replaced)) {
+    if (!execute)
+      throw new Error(
+        `The replacement of ${replaced} was interrupted. Complete it with --execute.`,
+      );
+    await (file === null ? completeFolder(replaced) : completeController(replaced));
+    print(
+      `Completed the interrupted replacement of ${replaced}. Start it if it is not running. The access token that the interrupted command created is lost. If you have no other token, stop the quorum and repeat the command.`,
+    );
+    return null;
+  }
+  const workspace = new Workspace();
+  try {
+    const source = await (recovery === undefined
+      ? readSource(paths, broker, workspace, options)
+      : readRemains({ ...recovery, paths, replaced, file }, workspace));
+    for (const line of source.lines) print(line);
+    const target = await openTarget(source, options, workspace);
+    for (const line of describeTarget(source, target)) print(line);
+    const risks = [...source.risks, ...(target.risks ?? [])].filter(
+      ({ name }) => name !== "listener" || !target.keepsListener,
+    );
+    for (const { name, message } of risks) print(`Risk ${name}: ${message}`);
+    requireOwnIds(source, target, "client" in options);
+    const open = risks.map(({ name }) => name).filter((name) => !accept.includes(name));
+    if (open.length > 0) {
+      throw new Error(
+        `Nothing was changed. Resolve the risks above, or continue despite them with --accept ${open.join()}`,
+      );
+    }
+    const result = execute ? await target.write() : null;
+    print(result?.message ?? "This was a dry run. Repeat the command with --execute.");
+    return result?.accessToken ?? null;
+  } finally {
+    workspace.remove();
+  }
+}
+
+/** The option has a default, which the other targets replace. */
+function dataFolderOf(options: TransferOptions): string | null {
+  return "data" in options && !("client" in options || "output" in options) ? options.data : null;
+}
+
+function openTarget(
+  source: Source,
+  options: TransferOptions,
+  workspace: Workspace,
+): Target | Promise<Target> {
+  if ("file" in options) return controllerTarget(source, options.file);
+  if ("client" in options) return gatewayTarget(source, options, options.client);
+  if ("output" in options)
+    return options.server === "quorate"
+      ? directoriesTarget(source, options)
+      : kafkaTarget(source, options);
+  return folderTarget(source, options, workspace);
+}
+
+/** A broker exits when a controller with its node id becomes the leader. */
+function requireOwnIds(source: Source, { controllers }: Target, isDeployment: boolean): void {
+  const ids = controllers.map(({ id }) => id);
+  const shared = ids.filter((id) => source.brokerIds.includes(id));
+  if (shared.length === 0) return;
+  const free = freeIds(ids, source).join();
+  const advice = isDeployment
+    ? `Set CONTROLLER_IDS = "${free}" in wrangler.toml, and deploy again.`
+    : `Use other ids, such as ${free}.`;
+  throw new Error(
+    `Brokers ${shared.join(", ")} have the node ids of new controllers. Nothing was changed. ${advice}`,
+  );
+}
+
+function describeTarget(source: Source, { description, controllers }: Target): string[] {
+  const addressOf = ({ host, port }: Address): string => `${host}:${port}`;
+  const former = [...new Set([...source.bootstrapServers, ...source.controllers].map(addressOf))];
+  const { id, sizeBytes } = source.snapshot;
+  const lines = [
+    `Target: ${description}`,
+    `Voters: ${controllers.map((one) => `${one.id}@${addressOf(one)}`).join()}, with new directory ids`,
+    `Log: a snapshot of ${sizeBytes} bytes with end offset ${id.endOffset}, then epoch ${takeoverEpoch(source.highestEpoch, Date.now())} or higher`,
+  ];
+  if (!controllers.every((one) => former.includes(addressOf(one)))) {
+    lines.push(
+      `Note: The former addresses were ${former.join()}. Brokers still connect there. Forward those addresses to the new controllers, or change controller.quorum.bootstrap.servers and restart the brokers.`,
+    );
+  }
+  if (source.hasAcls)
+    lines.push("Note: The new controllers enforce the ACLs only with authorizer.class.name.");
+  return lines;
+}

@@ -1,8 +1,0 @@
-/** UnregisterBrokerRecord (record type 1) of the metadata log, as Apache Kafka 4.4.0 defines it. */
-
-import { int32, int64, schema } from "../../schema/schema.ts";
-
-export const unregisterBrokerRecord = schema("UnregisterBrokerRecord", "0", "0+", {
-  brokerId: int32("0+"),
-  brokerEpoch: int64("0+"),
-});

@@ -1,0 +1,36 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
+import type { Row, SqlValue } from "../../../src/base/sql.ts";
+
+export class CountingSql extends NodeSql {
+  statements = 0;
+  rowsRead = 0;
+
+  /** An independent copy. It is a file without flushes, because SQLite limits a named database in memory to 1 GiB. */
+  copy(): CountingSql {
+    const folder = mkdtempSync(join(tmpdir(), "quorate-copy-"));
+    const path = join(folder, "copy.sqlite");
+    this.exec(`VACUUM INTO '${path}'`);
+    const copy = new CountingSql(path);
+    copy.exec(
+      "PRAGMA synchronous = OFF; PRAGMA journal_mode = MEMORY; PRAGMA locking_mode = EXCLUSIVE",
+    );
+    // The open file stays usable, and its space is freed however the process ends.
+    rmSync(folder, { recursive: true });
+    return copy;
+  }
+
+  override exec(statement: string, ...params: SqlValue[]): void {
+    this.statements += 1;
+    super.exec(statement, ...params);
+  }
+
+  override all(statement: string, ...params: SqlValue[]): Row[] {
+    const rows = super.all(statement, ...params);
+    this.statements += 1;
+    this.rowsRead += rows.length;
+    return rows;
+  }
+}

@@ -1,0 +1,15 @@
+/** The options of Miniflare that correspond to wrangler.toml, without the script and its variables. */
+
+import { COMPATIBILITY } from "../../../host/workerd/process-config.ts";
+
+export const WORKER_OPTIONS = {
+  modules: true as const,
+  cf: false,
+  ...COMPATIBILITY,
+  durableObjects: {
+    CONTROLLER: { className: "ControllerObject", useSQLite: true },
+    REGISTRY: { className: "RegistryObject", useSQLite: true },
+  },
+  r2Buckets: ["BACKUPS"],
+  unsafeTriggerHandlers: true,
+};

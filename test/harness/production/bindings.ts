@@ -1,0 +1,79 @@
+/** The bindings that the unchanged Worker gets. They lead through the imitated network, in place of the direct ones of workerd. */
+
+import type { Env } from "../../../workers/bindings/env.ts";
+
+export type NamespaceName = "CONTROLLER" | "REGISTRY";
+
+export interface Route {
+  readonly namespace: NamespaceName;
+  readonly name: string;
+  /** The id of the calling controller; 0 for any other caller. */
+  readonly fromId: number;
+  /** The length of the chain of calls, including this one. */
+  readonly depth: number;
+}
+
+export interface NetworkRpc {
+  call(route: Route, method: string, args: unknown[]): Promise<unknown>;
+  /** Opens a WebSocket. `ROUTE_HEADER` has its route. */
+  fetch(request: Request): Promise<Response>;
+  readKey(key: string, isCached: boolean): Promise<string | null>;
+  writeKey(key: string, text: string | null): Promise<void>;
+}
+
+export interface PlatformEnv extends Env {
+  readonly NETWORK: NetworkRpc;
+  /** The bindings of Workers KV that wrangler.toml declares. */
+  readonly KV_BINDINGS: readonly string[];
+}
+
+/** An object, or a gateway. */
+export interface Caller {
+  readonly id: number;
+  /** That of its newest request, which a new stub inherits. */
+  depth: number;
+  readonly isGateway?: true;
+}
+
+export const ROUTE_HEADER = "Platform-Route";
+
+/** Gives the Worker the clock of the hosted platform. */
+export function useHostedClock(): void {
+  Date.now = () => Math.floor(performance.now());
+}
+
+export function bindingsOf(env: PlatformEnv, caller: Caller): Env {
+  const { NETWORK: network } = env;
+  const namespaceOf = (namespace: NamespaceName) => ({
+    getByName: (name: string) =>
+      stubOf(network, { namespace, name, fromId: caller.id, depth: caller.depth + 1 }),
+  });
+  const stores = env.KV_BINDINGS.map((name) => [name, storeOf(network, caller)]);
+  const namespaces = { CONTROLLER: namespaceOf("CONTROLLER"), REGISTRY: namespaceOf("REGISTRY") };
+  return { ...env, ...Object.fromEntries(stores), ...namespaces };
+}
+
+function stubOf(network: NetworkRpc, route: Route): object {
+  const fetch = (request: Request) => {
+    const routed = new Request(request);
+    routed.headers.set(ROUTE_HEADER, JSON.stringify(route));
+    return network.fetch(routed);
+  };
+  const call =
+    (method: string) =>
+    async (...args: unknown[]) =>
+      network.call(route, method, args);
+  return new Proxy({}, { get: (_, method: string) => (method === "fetch" ? fetch : call(method)) });
+}
+
+/** The gateways share a data centre, and so its cache. The objects write from elsewhere. */
+function storeOf(network: NetworkRpc, { isGateway }: Caller) {
+  return {
+    async get(key: string, type?: "json") {
+      const text = await network.readKey(key, isGateway === true);
+      return type === "json" && text !== null ? JSON.parse(text) : text;
+    },
+    put: (key: string, text: string) => network.writeKey(key, text),
+    delete: (key: string) => network.writeKey(key, null),
+  };
+}

@@ -1,0 +1,146 @@
+/** The partitions of a cluster, from the committed metadata log of its controllers, which is read as by a broker. */
+
+import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
+import { ErrorCode, errorName } from "../../../src/base/error-code.ts";
+import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
+import { decodeRecord, type MetadataRecord } from "../../../src/protocol/metadata-record.ts";
+import { readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
+import { NO_LEADER, type PartitionAt } from "../../../src/state/model/metadata-view.ts";
+import { partitionAfter } from "../../../src/state/partitions/partition-after.ts";
+import { waitMs } from "../wait.ts";
+import { type KafkaSide, leaderOf } from "./kafka-side.ts";
+
+const FETCH_VERSION = 17;
+const MAX_BYTES = 16 * 1024 * 1024;
+const RETRY_MS = 20;
+const FENCE = 1;
+const UNFENCE = -1;
+const MOVED: ReadonlySet<number> = new Set([
+  ErrorCode.NOT_LEADER_OR_FOLLOWER,
+  ErrorCode.FENCED_LEADER_EPOCH,
+  ErrorCode.UNKNOWN_LEADER_EPOCH,
+]);
+
+export class PartitionImage {
+  /** The id of the broker of each fencing so far, including those that end a controlled shutdown. */
+  readonly fencings: number[] = [];
+  /** The id of the broker of each registration so far. */
+  readonly registrations: number[] = [];
+  /** How often a partition has got another leader, or none. */
+  leaderChanges = 0;
+  readonly #side: KafkaSide;
+  readonly #partitions = new Map<string, PartitionAt>();
+  readonly #unfencedIds = new Set<number>();
+  #nextOffset = 0;
+  #lastEpoch = 0;
+  #leaderless = 0;
+
+  constructor(side: KafkaSide) {
+    this.#side = side;
+  }
+
+  partitions(): Iterable<PartitionAt> {
+    return this.#partitions.values();
+  }
+
+  /** The number of partitions with a replica on the broker that is not in the ISR. */
+  outOfSync(brokerId: number): number {
+    let count = 0;
+    for (const { partition } of this.#partitions.values()) {
+      if (partition.replicas.includes(brokerId) && !partition.isr.includes(brokerId)) count += 1;
+    }
+    return count;
+  }
+
+  /** Reads the log to its end until the number of partitions without a leader has the property. */
+  async untilLeaderless(isReached: (count: number) => boolean, timeoutMs: number): Promise<void> {
+    for (const endMs = performance.now() + timeoutMs; ; await waitMs(RETRY_MS)) {
+      await this.catchUp();
+      if (isReached(this.#leaderless)) return;
+      if (performance.now() > endMs) {
+        throw new Error(`${this.#leaderless} partitions have no leader after ${timeoutMs} ms`);
+      }
+    }
+  }
+
+  /** Reads all committed records. */
+  async catchUp(): Promise<void> {
+    for (;;) {
+      const { member, epoch } = await leaderOf(this.#side);
+      const client = await KafkaClient.open(member.port);
+      try {
+        while (await this.#fetch(client, epoch));
+        return;
+      } catch (error) {
+        if (!(error instanceof LeaderMoved)) throw error;
+      } finally {
+        client.close();
+      }
+    }
+  }
+
+  /** Returns false at the high watermark. */
+  async #fetch(client: KafkaClient, currentLeaderEpoch: number): Promise<boolean> {
+    const position = { fetchOffset: BigInt(this.#nextOffset), lastFetchedEpoch: this.#lastEpoch };
+    const partitions = [{ ...position, currentLeaderEpoch, partitionMaxBytes: MAX_BYTES }];
+    const topics = [{ topicId: METADATA_TOPIC_ID, partitions }];
+    const answer = await client.call("fetch", { maxWaitMs: 0, topics }, FETCH_VERSION);
+    const partition = answer.responses[0]?.partitions[0];
+    const errorCode = partition?.errorCode ?? answer.errorCode;
+    if (MOVED.has(errorCode)) throw new LeaderMoved();
+    if (partition === undefined || errorCode !== 0) {
+      throw new Error(`Cannot read the metadata log: ${errorName(errorCode)}`);
+    }
+    if (partition.snapshotId.epoch >= 0) {
+      throw new Error(`Cannot read the metadata log: offset ${this.#nextOffset} is in a snapshot`);
+    }
+    const highWatermark = Number(partition.highWatermark);
+    for (const batch of readBatches(partition.records ?? new Uint8Array(0))) {
+      if (batch.lastOffset < this.#nextOffset || batch.lastOffset >= highWatermark) continue;
+      if (!batch.control) {
+        for (const { value } of readRecords(batch)) this.#apply(decodeRecord(value));
+      }
+      this.#nextOffset = batch.lastOffset + 1;
+      this.#lastEpoch = batch.leaderEpoch;
+    }
+    return this.#nextOffset < highWatermark;
+  }
+
+  #apply(record: MetadataRecord): void {
+    if (record.type === "registerBroker") this.registrations.push(record.data.brokerId);
+    if (record.type === "brokerRegistrationChange")
+      this.#changeFencing(record.data.brokerId, record.data.fenced);
+    if (record.type === "removeTopic") this.#removeTopic(record.data.topicId);
+    if (record.type !== "partition" && record.type !== "partitionChange") return;
+    const { topicId, partitionId: partitionIndex } = record.data;
+    const key = `${topicId}-${partitionIndex}`;
+    const before = this.#partitions.get(key)?.partition;
+    if (before?.leader === NO_LEADER) this.#leaderless -= 1;
+    const partition =
+      record.type === "partition"
+        ? { ...record.data, elr: [], lastKnownElr: [] }
+        : before && partitionAfter(before, record.data);
+    if (partition === undefined) throw new Error(`There is no partition ${key}`);
+    if (partition.leader === NO_LEADER) this.#leaderless += 1;
+    if (before !== undefined && before.leader !== partition.leader) this.leaderChanges += 1;
+    this.#partitions.set(key, { topicId, partitionIndex, partition });
+  }
+
+  /** A record that fences a fenced broker does not count. */
+  #changeFencing(brokerId: number, change: number): void {
+    if (change === UNFENCE) this.#unfencedIds.add(brokerId);
+    if (change === FENCE && this.#unfencedIds.delete(brokerId)) this.fencings.push(brokerId);
+  }
+
+  #removeTopic(removedId: string): void {
+    for (const [key, { topicId, partition }] of this.#partitions) {
+      if (topicId !== removedId) continue;
+      if (partition.leader === NO_LEADER) this.#leaderless -= 1;
+      this.#partitions.delete(key);
+    }
+  }
+}
+
+class LeaderMoved extends Error {
+  override readonly name = "LeaderMoved";
+}

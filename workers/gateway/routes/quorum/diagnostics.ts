@@ -1,0 +1,123 @@
+/** The route with the facts for `quorate doctor` that neither the members nor the metrics have. */
+
+import { present } from "../../../../src/base/assert.ts";
+import type { ProbeReport } from "../../../../src/controller/api/probe.ts";
+import { isLoopbackName } from "../../auth/access.ts";
+import { backupFolder, storedBackups } from "../../backup/stored-backups.ts";
+import { hostnameOf } from "../../http/origin.ts";
+import { withDeadline } from "../../http/timers.ts";
+import type { QuorumClient } from "../../quorum/quorum-client.ts";
+import { readMembers } from "../../quorum/read-members.ts";
+import { readProtection } from "../../quorum/read-protection.ts";
+import { CLUSTER } from "../../routing/cluster-path.ts";
+import { DESCRIBE_CLUSTER, type Route, route } from "../../routing/route.ts";
+import { DIAGNOSTICS_SCHEMAS } from "../../schemas/diagnostics-schemas.ts";
+
+/** Above the sum of the timeouts in `probed-runtime.ts`, and below the 10 s after which the client repeats a request. */
+const TIMEOUT_MS = 7000;
+
+const diagnostics = route({
+  method: "GET",
+  path: `${CLUSTER}/quorum/diagnostics`,
+  operationId: "getQuorumDiagnostics",
+  tag: "Quorum",
+  summary: "Have each voter measure its round trips, its flush time and its clock",
+  description:
+    "For `quorate doctor`. Works without a leader, and changes no metadata. Waits up to 8 s. A controller measures at most once a second.",
+  worksWithoutLeader: true,
+  worksOnFollower: false,
+  responses: {
+    200: { description: "The measurements.", schema: DIAGNOSTICS_SCHEMAS.KafkaQuorumDiagnostics },
+  },
+  permission: DESCRIBE_CLUSTER,
+  async handle(call) {
+    const { quorumClient, context } = call;
+    const { timers, access, directory } = quorumClient;
+    const receivedMs = timers.nowMs();
+    const members = await readMembers(quorumClient, context.get("faultObserver"));
+    const host = hostOf(quorumClient, context.req.url);
+    const voters = members.map(async ({ id, state }) => ({
+      controller_id: id,
+      ...(state === null
+        ? { probe: null, error: "it does not respond" }
+        : await probe(quorumClient, id, host === "cloudflare")),
+    }));
+    const [protection, backups, ...probed] = await Promise.all([
+      readProtection(quorumClient),
+      readBackups(quorumClient, call.clusterId),
+      ...voters,
+    ]);
+    return call.ok({
+      ...call.links.singleton("KafkaQuorumDiagnostics", "quorum/diagnostics"),
+      host,
+      gateway_controller_id: directory.nearestId ?? null,
+      received_timestamp_ms: receivedMs,
+      replied_timestamp_ms: timers.nowMs(),
+      ...protection,
+      has_bootstrap_token: access.bootstrapToken !== null,
+      backups,
+      voters: probed,
+    });
+  },
+});
+
+function hostOf({ directory: { host, isSingleProcess } }: QuorumClient, url: string) {
+  if (isSingleProcess) return "start";
+  if (host === undefined) return "machines";
+  return isLoopbackName(hostnameOf(url)) ? "emulator" : "cloudflare";
+}
+
+async function probe({ directory, timers, request }: QuorumClient, id: number, locates: boolean) {
+  const sender = present(request.identity, "the route requires authentication");
+  const sentMs = timers.nowMs();
+  const call = directory.call(id, { kind: "member", sender, probe: { locates } });
+  const reply = await withDeadline(timers, TIMEOUT_MS, call).catch(messageOf);
+  if (typeof reply === "string") return { probe: null, error: reply };
+  if (reply.kind === "not-controller" && reply.isApache)
+    return { probe: null, error: "it is an Apache controller" };
+  if (reply.kind !== "member" || reply.isRebuilding)
+    return { probe: null, error: "its state is empty or incomplete" };
+  if (reply.refusal !== null) return { probe: null, error: "it does not accept the token yet" };
+  const { probe: found } = reply as ProbeReport;
+  if (found === undefined) return { probe: null, error: "it has sent no measurements" };
+  // The call has arrived after it was sent, and so has the reply.
+  const bounds = [found.repliedMs - timers.nowMs(), found.receivedMs - sentMs];
+  const measured = {
+    isolate_id: found.isolateId,
+    location: found.location,
+    round_trips: found.roundTrips.map(({ controllerId, ms }) => ({
+      controller_id: controllerId,
+      duration_ms: ms,
+    })),
+    flush_ms: found.flushMs,
+    clock_offset: { min_ms: Math.min(...bounds), max_ms: Math.max(...bounds) },
+    network_warnings: found.networkWarnings,
+  };
+  return { probe: measured, error: null };
+}
+
+async function readBackups({ directory, timers }: QuorumClient, clusterId: string) {
+  const bucket = directory.host?.backups;
+  if (bucket === undefined) return null;
+  try {
+    const folder = backupFolder(directory, clusterId);
+    const { backups, unchanged } = await withDeadline(
+      timers,
+      TIMEOUT_MS,
+      storedBackups(bucket, folder),
+    );
+    return {
+      newest_timestamp_ms: backups.at(-1)?.uploaded.getTime() ?? null,
+      unchanged_timestamp_ms: unchanged?.uploaded.getTime() ?? null,
+      error: null,
+    };
+  } catch (error) {
+    return { newest_timestamp_ms: null, unchanged_timestamp_ms: null, error: messageOf(error) };
+  }
+}
+
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+export const diagnosticsRoutes: readonly Route[] = [diagnostics];

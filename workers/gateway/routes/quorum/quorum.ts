@@ -1,0 +1,269 @@
+/** Routes that describe the quorum, and that list and unregister controllers. */
+
+import type { ControllerEndpoint } from "../../../../src/controller/api/controller-facts.ts";
+import { MAX_READY_STALENESS_MS } from "../../../../src/controller/api/follower.ts";
+import type {
+  Election,
+  QuorumDescription,
+  QuorumReplica,
+} from "../../../../src/controller/api/read-result.ts";
+import type { LeaderChange } from "../../../../src/raft/role-history.ts";
+import { notFound, requireNoError } from "../../http/kafka-error.ts";
+import { readMembers } from "../../quorum/read-members.ts";
+import { CLUSTER } from "../../routing/cluster-path.ts";
+import { integerText } from "../../routing/input.ts";
+import { causeJson, voterChangeJson } from "../../routing/log-presentation.ts";
+import { consistencyQuery, pageOf, pageQuery } from "../../routing/parameters.ts";
+import { controllerJson } from "../../routing/presentation.ts";
+import { ALTER_CLUSTER, DESCRIBE_CLUSTER, type Route, route } from "../../routing/route.ts";
+import { CLUSTER_SCHEMAS } from "../../schemas/cluster-schemas.ts";
+
+const controllerId = integerText(0, 2 ** 31 - 1, "The id of a controller.");
+
+function replicaJson(replica: QuorumReplica, quorum: QuorumDescription) {
+  const leader = quorum.voters.find(({ replicaId }) => replicaId === quorum.leaderId);
+  const endOffset = leader?.logEndOffset ?? quorum.highWatermark;
+  const known = replica.logEndOffset >= 0;
+  return {
+    replica_id: replica.replicaId,
+    directory_id: replica.directoryId,
+    is_leader: replica.replicaId === quorum.leaderId,
+    log_end_offset: replica.logEndOffset,
+    lag: known ? Math.max(endOffset - replica.logEndOffset, 0) : endOffset,
+    last_fetch_timestamp_ms: replica.lastFetchTimestampMs,
+    last_caught_up_timestamp_ms: replica.lastCaughtUpTimestampMs,
+  };
+}
+
+function endpointJson({ id, host, port }: ControllerEndpoint) {
+  return { controller_id: id, host, port };
+}
+
+function electionJson({ leaderId, epoch, offset, timestampMs }: Election) {
+  return { leader_id: leaderId, leader_epoch: epoch, offset, timestamp_ms: timestampMs };
+}
+
+function leaderChangeJson(change: LeaderChange | null) {
+  if (change === null) return null;
+  const { leaderId, epoch, cause, timestampMs, sinceContactMs } = change;
+  return {
+    leader_id: leaderId,
+    leader_epoch: epoch,
+    cause,
+    timestamp_ms: timestampMs,
+    since_contact_ms: sinceContactMs,
+  };
+}
+
+function followerJson({ stalenessMs }: { readonly stalenessMs: number | null }) {
+  const isCurrent = stalenessMs !== null && stalenessMs <= MAX_READY_STALENESS_MS;
+  return { staleness_ms: stalenessMs, is_current: isCurrent };
+}
+
+const describe = route({
+  method: "GET",
+  path: `${CLUSTER}/quorum`,
+  operationId: "getQuorum",
+  tag: "Quorum",
+  summary: "Describe the quorum",
+  responses: {
+    200: {
+      description: "The leader, voters, observers, recent elections and the cause of the last one.",
+      schema: CLUSTER_SCHEMAS.KafkaQuorum,
+    },
+  },
+  permission: DESCRIBE_CLUSTER,
+  async handle(call) {
+    const { quorum } = await call.quorumClient.read({ what: "quorum" });
+    return call.ok({
+      ...call.links.singleton("KafkaQuorum", "quorum"),
+      leader_id: quorum.leaderId,
+      leader_epoch: quorum.leaderEpoch,
+      high_watermark: quorum.highWatermark,
+      election_count: quorum.elections.count,
+      elections: quorum.elections.newest.map(electionJson),
+      last_leader_change: leaderChangeJson(quorum.lastLeaderChange),
+      voters: quorum.voters.map((replica) => replicaJson(replica, quorum)),
+      observers: quorum.observers.map((replica) => replicaJson(replica, quorum)),
+      endpoints: quorum.endpoints.map(endpointJson),
+      bootstrap_endpoints: quorum.bootstrapEndpoints.map(endpointJson),
+    });
+  },
+});
+
+const voters = route({
+  method: "GET",
+  path: `${CLUSTER}/quorum/voters`,
+  operationId: "listVoters",
+  tag: "Quorum",
+  summary: "List the voters and their lag",
+  responses: { 200: { description: "The voters.", schema: CLUSTER_SCHEMAS.KafkaQuorumVoterList } },
+  permission: DESCRIBE_CLUSTER,
+  async handle(call) {
+    const { quorum } = await call.quorumClient.read({ what: "quorum" });
+    const data = quorum.voters.map((replica) => replicaJson(replica, quorum));
+    return call.ok(call.links.list("KafkaQuorumVoterList", [], "quorum/voters", data));
+  },
+});
+
+const members = route({
+  method: "GET",
+  path: `${CLUSTER}/quorum/members`,
+  operationId: "listQuorumMembers",
+  tag: "Quorum",
+  summary: "Ask each voter for its own state and its faults",
+  description: "Works without a leader. Waits up to 1 s for each controller.",
+  worksWithoutLeader: true,
+  responses: { 200: { description: "The voters.", schema: CLUSTER_SCHEMAS.KafkaQuorumMemberList } },
+  permission: DESCRIBE_CLUSTER,
+  async handle(call) {
+    const found = await readMembers(call.quorumClient, call.context.get("faultObserver"));
+    const data = found.map(({ id, state, faults }) => ({
+      controller_id: id,
+      state: state && {
+        role: state.role,
+        leader_id: state.leaderId,
+        leader_epoch: state.epoch,
+        voted_id: state.votedId,
+        high_watermark: state.highWatermark,
+        log_end_offset: state.logEndOffset,
+        log_end_epoch: state.logEndEpoch,
+        ...(state.withholdReason && { withhold_reason: state.withholdReason }),
+      },
+      faults: faults.map(({ name, detail, sinceMs }) => ({ name, detail, since_ms: sinceMs })),
+    }));
+    return call.ok({
+      ...call.links.list("KafkaQuorumMemberList", [], "quorum/members", data),
+      majority: Math.floor(data.length / 2) + 1,
+      ...(call.quorumClient.access.isFollower && { follower: followerJson(call.request) }),
+    });
+  },
+});
+
+const elections = route({
+  method: "GET",
+  path: `${CLUSTER}/quorum/elections`,
+  operationId: "listQuorumElections",
+  tag: "Quorum",
+  summary: "List the elections in the log",
+  description: "With at_offset, the first item has the leader at that offset.",
+  query: { ...pageQuery(100), ...consistencyQuery },
+  responses: {
+    200: {
+      description: "A page of elections, newest first.",
+      schema: CLUSTER_SCHEMAS.KafkaQuorumElectionList,
+    },
+  },
+  permission: DESCRIBE_CLUSTER,
+  async handle(call) {
+    const found = await call.quorumClient.read({ what: "elections", page: pageOf(call.query) });
+    const data = found.elections.map((election) => ({
+      ...electionJson(election),
+      voter_ids: election.voterIds,
+      granting_voter_ids: election.grantingVoterIds,
+      cause: causeJson(election.cause),
+    }));
+    const next = call.nextLink(found.next);
+    return call.ok(call.links.list("KafkaQuorumElectionList", [], "quorum/elections", data, next));
+  },
+});
+
+const voterSets = route({
+  method: "GET",
+  path: `${CLUSTER}/quorum/voter-sets`,
+  operationId: "listQuorumVoterSets",
+  tag: "Quorum",
+  summary: "List the changes of the voters in the log",
+  description:
+    "With at_offset, the first item has the voters at that offset. A static quorum has none.",
+  query: { ...pageQuery(100), ...consistencyQuery },
+  responses: {
+    200: {
+      description: "A page of voter sets, newest first.",
+      schema: CLUSTER_SCHEMAS.KafkaQuorumVoterSetList,
+    },
+  },
+  permission: DESCRIBE_CLUSTER,
+  async handle(call) {
+    const found = await call.quorumClient.read({ what: "voter-sets", page: pageOf(call.query) });
+    const data = found.sets.map(({ offset, timestampMs, voterIds, change, cause }) => ({
+      offset,
+      timestamp_ms: timestampMs,
+      voter_ids: voterIds,
+      change: voterChangeJson(change),
+      cause: causeJson(cause),
+    }));
+    const next = call.nextLink(found.next);
+    return call.ok({
+      ...call.links.list("KafkaQuorumVoterSetList", [], "quorum/voter-sets", data, next),
+      log_start_offset: found.logStartOffset,
+    });
+  },
+});
+
+const listControllers = route({
+  method: "GET",
+  path: `${CLUSTER}/controllers`,
+  operationId: "listControllers",
+  tag: "Quorum",
+  summary: "List controllers",
+  query: consistencyQuery,
+  responses: {
+    200: { description: "The controllers.", schema: CLUSTER_SCHEMAS.KafkaControllerList },
+  },
+  permission: DESCRIBE_CLUSTER,
+  async handle(call) {
+    const { controllers } = await call.quorumClient.read({ what: "controllers" });
+    const data = controllers.map((controller) => controllerJson(call.links, controller));
+    return call.ok(call.links.list("KafkaControllerList", [], "controllers", data));
+  },
+});
+
+const getController = route({
+  method: "GET",
+  path: `${CLUSTER}/controllers/{controller_id}`,
+  operationId: "getController",
+  tag: "Quorum",
+  summary: "Describe a controller",
+  params: { controller_id: controllerId },
+  query: consistencyQuery,
+  responses: { 200: { description: "The controller.", schema: CLUSTER_SCHEMAS.KafkaController } },
+  permission: DESCRIBE_CLUSTER,
+  async handle(call) {
+    const id = call.params.controller_id;
+    const { controllers } = await call.quorumClient.read({ what: "controllers" });
+    const found = controllers.find((controller) => controller.controllerId === id);
+    if (found === undefined) throw notFound(`Controller ${id} cannot be found.`);
+    return call.ok(controllerJson(call.links, found));
+  },
+});
+
+const unregisterController = route({
+  method: "DELETE",
+  path: `${CLUSTER}/controllers/{controller_id}`,
+  operationId: "unregisterController",
+  tag: "Quorum",
+  summary: "Unregister a controller",
+  description: "Requires metadata.version 33 (4.4-IV2). A voter cannot be unregistered.",
+  params: { controller_id: controllerId },
+  responses: { 204: { description: "Unregistered.", schema: null } },
+  permission: ALTER_CLUSTER,
+  async handle(call) {
+    const request = { controllerId: call.params.controller_id };
+    const options = { idempotent: false };
+    const response = await call.quorumClient.write("unregisterController", request, options);
+    requireNoError(response.errorCode, response.errorMessage);
+    return call.nothing();
+  },
+});
+
+export const quorumRoutes: readonly Route[] = [
+  describe,
+  voters,
+  members,
+  elections,
+  voterSets,
+  listControllers,
+  getController,
+  unregisterController,
+];

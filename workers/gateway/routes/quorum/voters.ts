@@ -1,0 +1,160 @@
+/** Routes that add and remove voters, and transfer the leadership. */
+
+import * as v from "valibot";
+import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { isUuid, ZERO_UUID } from "../../../../src/base/uuid.ts";
+import { LISTENER_NAME } from "../../../../src/controller/config/membership.ts";
+import { HINTS } from "../../../bindings/placement.ts";
+import { badRequest, requireNoError } from "../../http/kafka-error.ts";
+import { HostedVoters, notPossibleYet } from "../../quorum/hosted-voters.ts";
+import { CLUSTER } from "../../routing/cluster-path.ts";
+import { fields, int32, integer, integerText, listOf, text } from "../../routing/input.ts";
+import { ALTER_CLUSTER, type Route, route } from "../../routing/route.ts";
+import { CLUSTER_SCHEMAS } from "../../schemas/cluster-schemas.ts";
+
+const directoryId = (description: string) =>
+  v.optional(
+    v.pipe(
+      v.string("must be a string"),
+      v.check(
+        (given) => isUuid(given) && given !== ZERO_UUID,
+        "must be a directory id of 22 characters",
+      ),
+      v.description(description),
+    ),
+  );
+const listener = fields({ name: text(255), host: text(255), port: integer(1, 65_535) });
+
+/** In these responses REQUEST_TIMED_OUT means that nothing was changed, whereas a 503 can leave the outcome open. */
+function requireDone({
+  errorCode,
+  errorMessage,
+}: {
+  readonly errorCode: number;
+  readonly errorMessage: string | null;
+}): void {
+  if (errorCode === ErrorCode.REQUEST_TIMED_OUT) throw notPossibleYet(errorMessage ?? "");
+  requireNoError(errorCode, errorMessage);
+}
+
+const add = route({
+  method: "POST",
+  path: `${CLUSTER}/quorum/voters`,
+  operationId: "addVoter",
+  tag: "Quorum",
+  summary: "Add a voter",
+  description:
+    "On Cloudflare, the first request creates the controller. With `quorate controller` it must run as an observer, and kraft.version must be 1. Until it has caught up, the error code is 40905: repeat the request.",
+  body: fields({
+    controller_id: int32,
+    directory_id: directoryId(
+      "Default: the directory id with which the controller has fetched last.",
+    ),
+    listeners: v.optional(
+      v.pipe(
+        listOf(listener, 16),
+        v.description("Default: the listeners that the controller has registered."),
+      ),
+    ),
+    region: v.optional(
+      v.pipe(
+        v.picklist(HINTS, `must be one of ${HINTS.join(", ")}`),
+        v.description("On Cloudflare: the location hint of the new object."),
+      ),
+    ),
+    port: v.optional(
+      v.pipe(
+        integer(1, 65_535),
+        v.description(
+          "On Cloudflare: the port for brokers at each bridge, one of the nine from the first port of the cluster. Default: the lowest free one.",
+        ),
+      ),
+    ),
+  }),
+  responses: { 204: { description: "The new voters are committed.", schema: null } },
+  errors: [409],
+  permission: ALTER_CLUSTER,
+  async handle(call) {
+    const { controller_id: voterId, directory_id, listeners, region, port } = call.body;
+    const hosted = await HostedVoters.of(call.quorumClient);
+    if (hosted === null && (region ?? port) !== undefined)
+      throw badRequest("Only a deployment on Cloudflare takes a region or a port. Omit both.");
+    if (hosted !== null && (directory_id ?? listeners) !== undefined)
+      throw badRequest(
+        'On Cloudflare, this request creates the controller. Omit "directory_id" and "listeners".',
+      );
+    const joining = await hosted?.create({ id: voterId, region, port });
+    const request = {
+      clusterId: null,
+      voterId,
+      voterDirectoryId: joining?.directoryId ?? directory_id ?? ZERO_UUID,
+      listeners: joining
+        ? [{ name: LISTENER_NAME, host: joining.host, port: joining.port }]
+        : (listeners ?? []),
+    };
+    requireDone(await call.quorumClient.write("addRaftVoter", request, { idempotent: false }));
+    await hosted?.onVotersChanged();
+    return call.nothing();
+  },
+});
+
+const remove = route({
+  method: "DELETE",
+  path: `${CLUSTER}/quorum/voters/{controller_id}`,
+  operationId: "removeVoter",
+  tag: "Quorum",
+  summary: "Remove a voter",
+  description:
+    "Requires kraft.version 1. The leader hands over before it is removed. On Cloudflare the request deletes the storage of the controller, also of one that has not become a voter. Unless a majority of the remaining voters responds, the error code is 40905.",
+  params: { controller_id: integerText(0, 2 ** 31 - 1, "The id of a voter.") },
+  query: { directory_id: directoryId("Removes the voter only if it has this directory id.") },
+  responses: { 204: { description: "The new voters are committed.", schema: null } },
+  errors: [409],
+  permission: ALTER_CLUSTER,
+  async handle(call) {
+    const voterId = call.params.controller_id;
+    const hosted = await HostedVoters.of(call.quorumClient);
+    const directoryId = call.query.directory_id ?? (await hosted?.directoryOf(voterId));
+    const request = { clusterId: null, voterId, voterDirectoryId: directoryId ?? ZERO_UUID };
+    const response = await call.quorumClient.write("removeRaftVoter", request, {
+      idempotent: false,
+    });
+    const isRemoved = response.errorCode === ErrorCode.NONE;
+    if (response.errorCode !== ErrorCode.VOTER_NOT_FOUND) requireDone(response);
+    if (isRemoved) await hosted?.onVotersChanged();
+    // With a directory id, the request must not delete a later controller with this id.
+    const mayDelete = isRemoved || call.query.directory_id === undefined;
+    const isDeleted =
+      mayDelete && (await hosted?.deleteUnlessVoter(voterId, isRemoved ? directoryId : undefined));
+    if (!isDeleted) requireDone(response);
+    return call.nothing();
+  },
+});
+
+const transfer = route({
+  method: "PUT",
+  path: `${CLUSTER}/quorum/leader`,
+  operationId: "transferLeadership",
+  tag: "Quorum",
+  summary: "Transfer the leadership to a voter",
+  description:
+    "Changes wait until the voter has the whole log and is elected. If it does not have the log within 1 s, the leader stays and the error code is 40905.",
+  body: fields({ controller_id: int32 }),
+  responses: {
+    200: { description: "The voter leads.", schema: CLUSTER_SCHEMAS.KafkaQuorumLeader },
+  },
+  errors: [409],
+  permission: ALTER_CLUSTER,
+  noIdempotencyReason: "A transfer to the leader changes nothing, so the request can be repeated.",
+  async handle(call) {
+    const reply = await call.quorumClient.transferLeadership(call.body.controller_id);
+    requireDone(reply);
+    return call.ok({
+      ...call.links.singleton("KafkaQuorumLeader", "quorum/leader"),
+      leader_id: call.body.controller_id,
+      leader_epoch: reply.epoch,
+    });
+  },
+});
+
+export const voterRoutes: readonly Route[] = [add, remove, transfer];
