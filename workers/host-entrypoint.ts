@@ -1,8 +1,8 @@
 // What a local host asks of one of its processes. Only the host can reach this entry point, through a private socket.
 
 import { WorkerEntrypoint } from "cloudflare:workers";
-import type { ApiReply } from "../src/controller/api/api.ts";
 import type { ControllerStatus } from "../src/controller/api/controller-status.ts";
+import type { ApiReply } from "../src/controller/call-table.ts";
 import { controllerStub } from "./bindings/controller-stub.ts";
 import type { ControllerStub, Env } from "./bindings/env.ts";
 import { hostFaultsOf } from "./bindings/host-faults.ts";

@@ -11,8 +11,9 @@ import { MemoryBudget } from "../limits/memory-budget.ts";
 import { isConfirmLeaderRequest } from "../protocol/confirm-leader.ts";
 import type { RaftEffect, SendOrder } from "../raft/raft-outbox.ts";
 import { endOf } from "../raft/storage/raft-log.ts";
-import type { ApiRequest } from "./api/api.ts";
 import type { FormatDocument } from "./api/format-document.ts";
+import { CallDispatcher } from "./call-dispatcher.ts";
+import type { ApiRequest } from "./call-table.ts";
 import { type ControllerConfig, controllerConfig } from "./config/controller-config.ts";
 import { type BuildOptions, type ControllerParts, createParts } from "./controller-parts.ts";
 import { CloneWatch } from "./health/clone-watch.ts";
@@ -25,7 +26,7 @@ import {
 } from "./health/peer-messages.ts";
 import { PeerWatch } from "./health/peer-watch.ts";
 import { handleFrame, readFrame } from "./kafka/kafka-requests.ts";
-import { NodeCalls, type OpenStores } from "./node-calls.ts";
+import type { OpenStores } from "./node-calls.ts";
 import { NodeConnections } from "./node-connections.ts";
 import type {
   ControllerNode,
@@ -85,7 +86,7 @@ export class QuorumNode implements OpenNode {
   readonly #peerWatch: PeerWatch;
   readonly #connections: NodeConnections;
   readonly #peerCalls: PeerCalls;
-  readonly #calls: NodeCalls;
+  readonly #calls: CallDispatcher;
   /** Null while the controller recovers. */
   #opened: OpenStores | null = null;
   #parts: ControllerParts | null = null;
@@ -146,7 +147,7 @@ export class QuorumNode implements OpenNode {
       open: (stores, damage, openedMs) =>
         this.#open(stores, { damage, isRestart: true, isStorageComplete }, openedMs),
     });
-    this.#calls = new NodeCalls({
+    this.#calls = new CallDispatcher({
       controllerId,
       config: this.#config,
       metrics: this.#metrics,
@@ -242,7 +243,7 @@ export class QuorumNode implements OpenNode {
         this.#connections.nextDeadlineMs(),
       );
     }
-    const { storageTasks, replica, log, leadership, scheduler, calls } = this.#parts;
+    const { storageTasks, replica, log, leadership, scheduler, reads } = this.#parts;
     return Math.min(
       storageTasks.nextDeadlineMs(),
       replica.nextDeadlineMs(),
@@ -251,7 +252,7 @@ export class QuorumNode implements OpenNode {
       log.nextDeadlineMs(),
       leadership.nextDeadlineMs(),
       scheduler.nextDeadlineMs(),
-      calls.reads.nextDeadlineMs(),
+      reads.nextDeadlineMs(),
       this.#peerWatch.nextDeadlineMs(),
       this.#connections.nextDeadlineMs(),
     );
@@ -342,7 +343,7 @@ export class QuorumNode implements OpenNode {
   /** Settles the handled events. Performing Raft's effects does not cause further ones, so one call takes all of them. */
   #settle(nowMs: number): void {
     if (this.#parts === null) return;
-    const { replica, log, leadership, calls, storageWatch, recordWatch } = this.#parts;
+    const { replica, log, leadership, reads, storageWatch, recordWatch } = this.#parts;
     this.#parts.apachePeers.update(this.#parts, nowMs);
     storageWatch.settle(nowMs);
     this.#parts.clock.settle(replica, log.endOffset, nowMs);
@@ -352,7 +353,7 @@ export class QuorumNode implements OpenNode {
     recordWatch.settle(nowMs);
     this.#parts.ownMembership.settle(nowMs);
     for (const effect of replica.takeEffects()) this.#perform(effect, this.#parts);
-    calls.reads.settle(nowMs);
+    reads.settle(nowMs);
     this.#metrics.observe(replica, log.endOffset, nowMs);
   }
 

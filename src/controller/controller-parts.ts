@@ -29,7 +29,7 @@ import { watchProperties } from "./health/property-watch.ts";
 import { QuorumClock } from "./health/quorum-clock.ts";
 import { RecordWatch } from "./health/record-watch.ts";
 import { StorageWatch } from "./health/storage-watch.ts";
-import { ApiCalls } from "./http/api-calls.ts";
+import { ApiReads } from "./http/api-reads.ts";
 import { serveIdentity } from "./membership/identity-check.ts";
 import { OwnMembership } from "./membership/own-membership.ts";
 import { ApplyingLog } from "./metadata/applying-log.ts";
@@ -142,7 +142,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   const storageWatch = new StorageWatch(parts, options.damage, nowMs);
   return {
     ...parts,
-    calls: new ApiCalls(parts),
+    reads: new ApiReads(parts),
     storageWatch,
     recordWatch: new RecordWatch(parts),
     brokerWatch: new BrokerWatch({

@@ -3,12 +3,25 @@
 import { Refusal } from "../base/refusal.ts";
 import { NO_ELECTION } from "../raft/storage/election-store.ts";
 import { resolveFormat } from "../state/features/format-levels.ts";
-import type { ApiReply, ApiRequest } from "./api/api.ts";
+import type { ApiFailure } from "./api/api.ts";
 import type { FormatDocument } from "./api/format-document.ts";
 import { isBrokerPrincipal } from "./authorization/broker-principal.ts";
 import { superUsersProblem } from "./config/administrator.ts";
 import type { ControllerConfig } from "./config/controller-config.ts";
 import type { NodeStores } from "./node-stores.ts";
+
+export interface Formatted {
+  readonly kind: "formatted";
+  readonly already: boolean;
+}
+
+export interface FormatLevelsReply {
+  readonly kind: "format-levels";
+  readonly metadataVersion: number;
+  readonly features: Readonly<Record<string, number>>;
+}
+
+type Refused = Extract<ApiFailure, { kind: "refused" }>;
 
 interface FormatOptions {
   readonly controllerId: number;
@@ -22,7 +35,7 @@ export function formatController(
   { formats, elections }: Pick<NodeStores, "formats" | "elections">,
   document: FormatDocument,
   { controllerId, config, prepare }: FormatOptions,
-): Extract<ApiReply, { kind: "formatted" | "refused" }> {
+): Formatted | Refused {
   const present = formats.load();
   if (present !== null) {
     if (canonical(present) === canonical(document)) return { kind: "formatted", already: true };
@@ -58,7 +71,10 @@ export function formatController(
 export function resolveLevels({
   release,
   features,
-}: Extract<ApiRequest, { kind: "resolve-format" }>): ApiReply {
+}: {
+  readonly release: string | null;
+  readonly features: Readonly<Record<string, number>>;
+}): FormatLevelsReply | Refused {
   const resolved = resolveFormat({ release, features });
   if (resolved instanceof Refusal) return refused(resolved.message ?? "");
   return {
@@ -68,7 +84,7 @@ export function resolveLevels({
   };
 }
 
-export function refused(message: string): Extract<ApiReply, { kind: "refused" }> {
+export function refused(message: string): Refused {
   return { kind: "refused", error: "INVALID_REQUEST", message };
 }
 

@@ -1,30 +1,39 @@
-/**
- * The calls of the gateway at a node. Status, metrics and formatting are served here, because they must also work before the
- * controller is formatted and while it recovers. All other calls go to its parts.
- */
+/** The calls of the gateway that must also work before the controller is formatted and while it recovers. */
 
-import type { ApiReply, ApiRequest } from "./api/api.ts";
-import { RECOVERING } from "./api/controller-facts.ts";
+import * as v from "valibot";
+import { isUuid } from "../base/uuid.ts";
+import { flag, int32, integer, listOf, natural, shortText } from "../limits/call-input.ts";
+import type { ApiFailure } from "./api/api.ts";
+import { type ControllerFacts, RECOVERING } from "./api/controller-facts.ts";
 import type { ControllerStatus } from "./api/controller-status.ts";
 import type { FormatDocument } from "./api/format-document.ts";
+import type { RequestIdentity } from "./api/request-identity.ts";
+import { SNAPSHOT_PART } from "./api/restore.ts";
+import { SNAPSHOT_ID } from "./api/snapshots.ts";
 import type { ControllerConfig } from "./config/controller-config.ts";
 import type { ControllerParts } from "./controller-parts.ts";
-import { formatController, refused, resolveLevels } from "./formatting.ts";
+import {
+  type FormatLevelsReply,
+  type Formatted,
+  formatController,
+  refused,
+  resolveLevels,
+} from "./formatting.ts";
 import type { Faults } from "./health/faults.ts";
-import type { QuorumCall } from "./http/api-calls.ts";
+import { gatewayCall, SENDER_OR_GATEWAY, type Send } from "./http/call-entry.ts";
 import type { NodeStorage } from "./node-storage.ts";
 import type { NodeStores } from "./node-stores.ts";
 import { voterEndpoints } from "./quorum/quorum-description.ts";
 import { readMetrics } from "./read-metrics.ts";
 import type { ControllerMetrics } from "./reporting/controller-metrics.ts";
-import type { SnapshotUpload } from "./snapshot-upload.ts";
+import type { SnapshotUpload, Uploaded } from "./snapshot-upload.ts";
 
 export interface OpenStores {
   readonly stores: NodeStores;
   readonly upload: SnapshotUpload;
 }
 
-interface NodeCallsOptions {
+export interface CalledNode {
   readonly controllerId: number;
   readonly config: ControllerConfig;
   readonly metrics: ControllerMetrics;
@@ -38,127 +47,143 @@ interface NodeCallsOptions {
   onFormatted(stores: NodeStores, nowMs: number): void;
 }
 
-type Reply = (response: ApiReply) => void;
-type MetricsRequest = Extract<ApiRequest, { kind: "metrics" }>;
+const level = integer(0, 2 ** 15 - 1);
 
-export class NodeCalls {
-  readonly #node: NodeCallsOptions;
-  /** Time of the last check for an overdue deadline; calls at the same time need no other check. */
-  #lastDeadlineCheckMs = -1;
+/** Only the fields of a document that all controllers share, as those of `quorate start` do. The others cannot be relayed. */
+const FORMAT_DOCUMENT = v.object({
+  clusterId: shortText,
+  controllers: listOf(
+    v.object({
+      id: int32,
+      host: shortText,
+      port: integer(0, 65_535),
+      directoryId: v.pipe(v.string(), v.check(isUuid)),
+    }),
+  ),
+  metadataVersion: level,
+  features: v.record(shortText, level),
+  accessToken: v.nullable(
+    v.object({
+      tokenId: shortText,
+      principal: shortText,
+      secretHash: v.pipe(shortText, v.regex(/^[0-9a-f]{64}$/)),
+    }),
+  ),
+  restore: v.optional(
+    v.object({
+      restoreId: shortText,
+      snapshotId: SNAPSHOT_ID,
+      epoch: int32,
+      timestampMs: natural,
+      isComplete: v.exactOptional(v.literal(true)),
+    }),
+  ),
+}) as v.GenericSchema<unknown, FormatDocument>;
 
-  constructor(node: NodeCallsOptions) {
-    this.#node = node;
-  }
+type StatusReply = { readonly kind: "status"; readonly status: ControllerStatus };
+type MetricsReply = {
+  readonly kind: "metrics";
+  readonly controllerId: number;
+  readonly facts: ControllerFacts;
+};
 
-  /** Calls `send` once, now or in a later event. */
-  onCall(request: ApiRequest, nowMs: number, send: Reply): void {
-    const { metrics, faults, opened } = this.#node;
-    const hasFaults = request.kind === "member" || request.kind === "metrics";
-    const reply: Reply = hasFaults ? (response) => send({ ...response, ...faults.report }) : send;
-    metrics.countApiCall(request.kind);
-    switch (request.kind) {
-      case "status":
-        reply({ kind: "status", status: this.#status(nowMs) });
-        return;
-      case "metrics":
-        this.#onMetrics(request, nowMs, reply);
-        return;
-      case "format":
-        reply(this.#format(request.document, request.usesUpload === true, nowMs));
-        return;
-      case "upload-snapshot":
-        reply(opened()?.upload.append(request.part, nowMs) ?? this.#refusedAsRecovering());
-        return;
-      case "resolve-format":
-        reply(resolveLevels(request));
-        return;
-      default:
-        this.#onQuorumCall(request, nowMs, reply);
-    }
-  }
+export const nodeCalls = {
+  status: gatewayCall({
+    input: {},
+    servedBy: "node",
+    execute: (node: CalledNode, _, reply: Send<StatusReply>, nowMs) =>
+      reply({ kind: "status", status: statusOf(node, nowMs) }),
+  }),
+  metrics: gatewayCall({
+    input: { sender: SENDER_OR_GATEWAY },
+    servedBy: "node",
+    reportsFaults: true,
+    execute(node: CalledNode, { sender }, reply: Send<MetricsReply>, nowMs) {
+      const read = (startedMs: number): void => reply(metricsOf(node, sender, startedMs));
+      const parts = node.parts();
+      // A recovering controller cannot authorize the caller.
+      if (node.opened() === null) reply({ kind: "behind", endOffset: -1, epoch: 0 });
+      else if (parts === null) read(nowMs);
+      else parts.scheduler.whenApplied(read);
+    },
+  }),
+  /** Idempotent for the same document; another one is refused. */
+  format: gatewayCall({
+    input: { document: FORMAT_DOCUMENT, usesUpload: flag },
+    servedBy: "node",
+    execute(node: CalledNode, { document, usesUpload = false }, reply: Send<Formatted>, nowMs) {
+      const { controllerId, config } = node;
+      const opened = node.opened();
+      if (opened === null) return reply(refusedAsRecovering(node));
+      const prepare = (): string | null => opened.upload.end(document, usesUpload);
+      const result = formatController(opened.stores, document, { controllerId, config, prepare });
+      if (result.kind === "formatted" && !result.already) node.onFormatted(opened.stores, nowMs);
+      reply(result);
+    },
+  }),
+  /** Stores a part of the snapshot for a `format` with `usesUpload`. */
+  "upload-snapshot": gatewayCall({
+    input: { part: SNAPSHOT_PART },
+    servedBy: "node",
+    execute: (node: CalledNode, { part }, reply: Send<Uploaded>, nowMs) =>
+      reply(node.opened()?.upload.append(part, nowMs) ?? refusedAsRecovering(node)),
+  }),
+  /** Resolves a release and feature levels, or refuses them with the allowed values. */
+  "resolve-format": gatewayCall({
+    input: {
+      /** A name such as "4.0" or "4.0-IV3"; null stands for the default release. */
+      release: v.nullable(shortText),
+      features: v.record(shortText, v.number()),
+    },
+    servedBy: "node",
+    execute: (_: CalledNode, request, reply: Send<FormatLevelsReply>) =>
+      reply(resolveLevels(request)),
+  }),
+};
 
-  #status(nowMs: number): ControllerStatus {
-    const { controllerId, config, faults, storage } = this.#node;
-    const parts = this.#node.parts();
-    // Gateways ask for the status when the active controller does not respond.
-    parts?.replica.checkLeader();
-    const quorum = parts?.replica ?? storage.recovery;
-    return {
-      controllerId,
-      document: parts?.settings.document ?? storage.recovery?.document ?? null,
-      role: parts?.replica.role ?? (storage.recovery === null ? "unformatted" : RECOVERING),
-      leaderId: parts?.replica.leaderId ?? -1,
-      epoch: parts?.replica.epoch ?? 0,
-      highWatermark: parts?.replica.highWatermark ?? -1,
-      logEndOffset: parts?.log.endOffset ?? 0,
-      faults: faults.current,
-      voters: quorum === null ? [] : voterEndpoints(quorum),
-      isVoter: parts?.replica.isVoter ?? false,
-      isCaughtUp: parts !== null && isCaughtUp(parts, nowMs),
-      protection: {
-        hasAuthorizer: config.authorizerEnabled,
-        requiresToken: config.httpAuthenticationRequired,
-      },
-      ...(parts?.ownMembership.isRemoved(nowMs) && { isRemoved: true }),
-      ...(parts?.apacheLeader.isFollowed && { followsApache: true }),
-    };
-  }
+function statusOf(node: CalledNode, nowMs: number): ControllerStatus {
+  const { controllerId, config, faults, storage } = node;
+  const parts = node.parts();
+  // Gateways ask for the status when the active controller does not respond.
+  parts?.replica.checkLeader();
+  const quorum = parts?.replica ?? storage.recovery;
+  return {
+    controllerId,
+    document: parts?.settings.document ?? storage.recovery?.document ?? null,
+    role: parts?.replica.role ?? (storage.recovery === null ? "unformatted" : RECOVERING),
+    leaderId: parts?.replica.leaderId ?? -1,
+    epoch: parts?.replica.epoch ?? 0,
+    highWatermark: parts?.replica.highWatermark ?? -1,
+    logEndOffset: parts?.log.endOffset ?? 0,
+    faults: faults.current,
+    voters: quorum === null ? [] : voterEndpoints(quorum),
+    isVoter: parts?.replica.isVoter ?? false,
+    isCaughtUp: parts !== null && isCaughtUp(parts, nowMs),
+    protection: {
+      hasAuthorizer: config.authorizerEnabled,
+      requiresToken: config.httpAuthenticationRequired,
+    },
+    ...(parts?.ownMembership.isRemoved(nowMs) && { isRemoved: true }),
+    ...(parts?.apacheLeader.isFollowed && { followsApache: true }),
+  };
+}
 
-  #onQuorumCall(request: QuorumCall, nowMs: number, reply: Reply): void {
-    const parts = this.#node.parts();
-    if (parts === null) {
-      if (this.#node.opened() === null) reply({ kind: "not-controller", leaderId: -1, epoch: 0 });
-      else reply({ kind: "not-formatted" });
-      return;
-    }
-    const { calls, replica } = parts;
-    // Apply overdue timeouts first: this process may have been suspended, and its role may be out of date.
-    const isDue = nowMs > this.#lastDeadlineCheckMs && replica.nextDeadlineMs() <= nowMs;
-    if (isDue) replica.onDeadline(nowMs);
-    this.#lastDeadlineCheckMs = nowMs;
-    calls.execute(request, reply);
-  }
+function refusedAsRecovering({ controllerId }: CalledNode): ApiFailure {
+  return refused(
+    `Controller ${controllerId} belongs to a cluster, and is recovering its damaged storage.`,
+  );
+}
 
-  #format(document: FormatDocument, usesUpload: boolean, nowMs: number): ApiReply {
-    const { controllerId, config, onFormatted } = this.#node;
-    const opened = this.#node.opened();
-    if (opened === null) return this.#refusedAsRecovering();
-    const prepare = (): string | null => opened.upload.end(document, usesUpload);
-    const reply = formatController(opened.stores, document, {
-      controllerId,
-      config,
-      prepare,
-    });
-    if (reply.kind === "formatted" && !reply.already) onFormatted(opened.stores, nowMs);
-    return reply;
-  }
-
-  #refusedAsRecovering(): ApiReply {
-    return refused(
-      `Controller ${this.#node.controllerId} belongs to a cluster, and is recovering its damaged storage.`,
-    );
-  }
-
-  #onMetrics(request: MetricsRequest, nowMs: number, reply: Reply): void {
-    const read = (startedMs: number): void => reply(this.#readMetrics(request, startedMs));
-    const parts = this.#node.parts();
-    // A recovering controller cannot authorize the caller.
-    if (this.#node.opened() === null) reply({ kind: "behind", endOffset: -1, epoch: 0 });
-    else if (parts === null) read(nowMs);
-    else parts.scheduler.whenApplied(read);
-  }
-
-  /** Before the controller is formatted, metrics need no authorization. */
-  #readMetrics(request: MetricsRequest, nowMs: number): ApiReply {
-    const { controllerId, metrics, connections } = this.#node;
-    const parts = this.#node.parts();
-    const read = (): ApiReply => {
-      const storage = parts?.storageTasks.facts(nowMs) ?? null;
-      const facts = readMetrics({ parts, storage, metrics, connections: connections.size }, nowMs);
-      return { kind: "metrics", controllerId, facts };
-    };
-    return parts?.calls.reads.metrics(request, nowMs, read) ?? read();
-  }
+/** Before the controller is formatted, metrics need no authorization. */
+function metricsOf(node: CalledNode, sender: RequestIdentity | null, nowMs: number) {
+  const { controllerId, metrics, connections } = node;
+  const parts = node.parts();
+  const read = (): MetricsReply => {
+    const storage = parts?.storageTasks.facts(nowMs) ?? null;
+    const facts = readMetrics({ parts, storage, metrics, connections: connections.size }, nowMs);
+    return { kind: "metrics", controllerId, facts };
+  };
+  return parts?.reads.metrics(sender, nowMs, read) ?? read();
 }
 
 function isCaughtUp({ replica, metadata }: ControllerParts, nowMs: number): boolean {

@@ -22,7 +22,7 @@ import type { StorageFacts } from "./api/snapshots.ts";
 import type { Settings } from "./config/settings.ts";
 import type { Following } from "./following/following.ts";
 import type { QuorumClock } from "./health/quorum-clock.ts";
-import type { ApiCalls } from "./http/api-calls.ts";
+import type { ApiReads } from "./http/api-reads.ts";
 import type { LocalMetadata } from "./metadata/local-metadata.ts";
 import type { QuorumParts } from "./quorum/quorum-description.ts";
 import { describeQuorumForApi } from "./quorum/quorum-description.ts";
@@ -34,7 +34,7 @@ interface MetricsParts extends QuorumParts {
   readonly leadership: Leadership;
   readonly clock: QuorumClock;
   readonly following: Following | null;
-  readonly calls: Pick<ApiCalls, "reads">;
+  readonly reads: ApiReads;
 }
 
 interface MetricsSource {
@@ -92,7 +92,7 @@ function readRaft(parts: MetricsParts, nowMs: number): RaftFacts {
 }
 
 function readMetadataFacts(
-  { replica, metadata, leadership, clock, calls }: MetricsParts,
+  { replica, metadata, leadership, clock, reads }: MetricsParts,
   nowMs: number,
 ): MetadataFacts | null {
   const { log } = metadata;
@@ -105,7 +105,7 @@ function readMetadataFacts(
     counts: log.counter.counts(() => view, nowMs),
     operation: operationFacts(describeOperation(view, clock.timeMs(nowMs))),
     watchedBrokers: leadership.active?.scope.detector.watchedCount(view, nowMs) ?? 0,
-    minIsrCounts: calls.reads.minIsrGauge.read(),
+    minIsrCounts: reads.minIsrGauge.read(),
     maintenanceIds: maintenanceIds(view),
     rememberedAnswers: view.storedResponseCount(),
     features: { ...Object.fromEntries(view.features()), "kraft.version": kraftVersionOf(view) },

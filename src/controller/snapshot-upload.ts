@@ -7,7 +7,7 @@ import { attempt, MalformedError } from "../base/malformed-error.ts";
 import { NO_ELECTION } from "../raft/storage/election-store.ts";
 import { Snapshots } from "../raft/storage/snapshots.ts";
 import { firstTokenRecord } from "./active/activation.ts";
-import type { ApiReply } from "./api/api.ts";
+import type { ApiFailure } from "./api/api.ts";
 import type { FormatDocument } from "./api/format-document.ts";
 import type { SnapshotPart } from "./api/restore.ts";
 import { refused } from "./formatting.ts";
@@ -22,6 +22,11 @@ interface Upload {
 
 const MISSING_PARTS = "Parts of the snapshot are missing. Upload it again from position 0.";
 
+export interface Uploaded {
+  readonly kind: "uploaded";
+  readonly sizeBytes: number;
+}
+
 export class SnapshotUpload {
   readonly #stores: NodeStores;
   #upload: Upload | null = null;
@@ -31,7 +36,7 @@ export class SnapshotUpload {
   }
 
   /** Stores a part, except for bytes that it has already. The first part of another snapshot replaces the current upload. */
-  append(part: SnapshotPart, nowMs: number): Extract<ApiReply, { kind: "uploaded" | "refused" }> {
+  append(part: SnapshotPart, nowMs: number): Uploaded | ApiFailure {
     if (this.#stores.formats.load() !== null) return refused("The controller is formatted.");
     const key = keyOf(part);
     if (this.#upload?.key !== key && part.position === 0) {

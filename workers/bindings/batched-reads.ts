@@ -1,26 +1,18 @@
 /** The reads that the gateway sends to a controller several in one call, and the replies to such a call. */
 
-import type { ApiReply, ApiRequest, MetadataRead } from "../../src/controller/api/api.ts";
 import { jsonOfLog, jsonOfResult } from "../../src/controller/api/result-json.ts";
+import type { ApiReply, ApiRequest } from "../../src/controller/call-table.ts";
+import { readEntryOf } from "../../src/controller/http/read-table.ts";
 
 export const MAX_BATCH_SIZE = 64;
 type Read = Extract<ApiRequest, { readonly kind: "read" }>;
 type LogRead = Extract<ApiRequest, { readonly kind: "log" }>;
 
-/** The frequent reads. Their results contain no bytes and no big integers, so their JSON text measures their size. */
-const BATCHED_READS: ReadonlySet<MetadataRead["what"]> = new Set([
-  "cluster",
-  "broker",
-  "brokers",
-  "topic",
-  "topics",
-]);
-
 /** An RPC call carries at most 32 MiB. A reply has its content and its cache key, and a character takes up to two bytes. */
 const MAX_REPLY_CHARACTERS = 6_000_000;
 
 export function isBatchedRead(request: ApiRequest): request is Read {
-  return request.kind === "read" && BATCHED_READS.has(request.read.what);
+  return request.kind === "read" && readEntryOf(request.read).isBatched === true;
 }
 
 /** Whether a read of the log can share a call with others that wait for the same records. */

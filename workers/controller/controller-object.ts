@@ -1,7 +1,7 @@
 // The Durable Object of one controller. Its entry points delegate to the runtime.
 
 import { DurableObject } from "cloudflare:workers";
-import type { ApiReply } from "../../src/controller/api/api.ts";
+import type { ApiReply } from "../../src/controller/call-table.ts";
 import { createControllerNode } from "../../src/controller/controller-node.ts";
 import type { GatewayCall, GatewayReply, NodeFactory } from "../../src/controller/node-event.ts";
 import type { ClusterRecord, RecordRpc } from "../bindings/cluster-record.ts";

@@ -1,7 +1,7 @@
 // The Durable Object of a controller while it is parked. It has one stored value, and no timer, alarm or socket.
 
-import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";
 import type { ParkedState } from "../../src/controller/api/parked.ts";
+import type { ApiReply, ApiRequest } from "../../src/controller/call-table.ts";
 import type { GatewayCall } from "../../src/controller/node-event.ts";
 import { sqlStores } from "../../src/controller/node-stores.ts";
 import { ParkedController } from "../../src/controller/parking/parked-controller.ts";

@@ -1,7 +1,7 @@
 // Adds the measurements for `quorate doctor` to the replies of a runtime. They change neither the log nor the state.
 
-import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";
 import type { Measurements, ProbeReport, ProbeRequest } from "../../src/controller/api/probe.ts";
+import type { ApiReply, ApiRequest } from "../../src/controller/call-table.ts";
 import type { GatewayCall, GatewayReply } from "../../src/controller/node-event.ts";
 import { controllerIdOfName, localController } from "../bindings/controller-stub.ts";
 import type { ControllerRpc, Env } from "../bindings/env.ts";

@@ -3,9 +3,9 @@
 // disk. An exception aborts the object, which discards the writes of the turn; the object restarts from its storage.
 
 import { DamageError } from "../../src/base/damage-error.ts";
-import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";
 import type { FaultReport, TimerReport } from "../../src/controller/api/faults.ts";
 import type { ParkedState } from "../../src/controller/api/parked.ts";
+import type { ApiReply, ApiRequest } from "../../src/controller/call-table.ts";
 import {
   type ControllerConfig,
   controllerConfig,

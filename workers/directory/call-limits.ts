@@ -2,8 +2,14 @@
 // read before it reads the next message of a voter, so this bound is what keeps HTTP clients from delaying the quorum.
 
 import { networkOf } from "../../src/base/ip-address.ts";
-import { type ApiReply, type ApiRequest, isChange } from "../../src/controller/api/api.ts";
+import { isFailure } from "../../src/controller/api/api.ts";
 import type { RequestIdentity } from "../../src/controller/api/request-identity.ts";
+import {
+  type ApiReply,
+  type ApiRequest,
+  callEntryOf,
+  isChange,
+} from "../../src/controller/call-table.ts";
 import { RATE, WORK } from "../../src/limits/limits.ts";
 import { RateLimit } from "../../src/limits/rate-limit.ts";
 import { textSize } from "../../src/state/model/text-size.ts";
@@ -23,15 +29,6 @@ const LARGE_BYTES = 32 * 1024;
 const VALUE_BYTES = 8;
 /** A poll beyond the limit returns within this time, also without records, and its client repeats it. */
 const SHORT_POLL_MS = 1000;
-/** A controller gives these replies only for a valid token. */
-const ACCEPTING_REPLIES: ReadonlySet<ApiReply["kind"]> = new Set([
-  "authenticated",
-  "log",
-  "maintenance-changed",
-  "result",
-  "token-changed",
-  "written",
-]);
 
 export type LogRequest = Extract<ApiRequest, { readonly kind: "log" }>;
 type Replies = readonly ApiReply[];
@@ -154,7 +151,8 @@ export class CallLimits {
     const [first] = replies;
     if (credentials && first !== undefined) {
       if (first.kind === "unauthenticated") this.#acceptedTokens.delete(credentials);
-      if (ACCEPTING_REPLIES.has(first.kind)) this.#acceptedTokens.add(credentials);
+      if (callEntryOf(request).provesToken && !isFailure(first))
+        this.#acceptedTokens.add(credentials);
     }
     return replies;
   }
@@ -196,10 +194,8 @@ function isEmptyLog(reply: ApiReply): boolean {
 
 function weightOf(request: ApiRequest): number {
   if (isChange(request)) return 1;
-  const { kind } = request;
-  if (kind === "copy") return READ_WEIGHT.page;
-  if (kind !== "read" && kind !== "log" && kind !== "snapshot") return READ_WEIGHT.other;
-  return request.sender === null || isBatchedRead(request) ? READ_WEIGHT.other : READ_WEIGHT.page;
+  const isPage = callEntryOf(request).hasLargeReply && senderOf(request) !== null;
+  return isPage && !isBatchedRead(request) ? READ_WEIGHT.page : READ_WEIGHT.other;
 }
 
 /** Byte arrays are only copied, so they count less than text. */

@@ -1,6 +1,6 @@
 // How the gateway process of `quorate controller` reaches the process of its controller (`workers/gateway-entrypoint.ts`).
 
-import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";
+import type { ApiReply, ApiRequest } from "../../src/controller/call-table.ts";
 import { isCoalescedLogRead } from "../bindings/batched-reads.ts";
 import type { ControllerProcess, ControllerRpc, Env, RelayedCall } from "../bindings/env.ts";
 import { executionContext } from "../bindings/wait-until.ts";

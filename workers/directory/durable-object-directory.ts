@@ -1,6 +1,6 @@
 // Calls the controllers of this deployment: frequent reads in batches, everything else in calls of its own.
 
-import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";
+import type { ApiReply, ApiRequest } from "../../src/controller/call-table.ts";
 import { isBatchedRead, isCoalescedLogRead, lacksOffset } from "../bindings/batched-reads.ts";
 import { controllerStub, deployedIds } from "../bindings/controller-stub.ts";
 import type { ControllerRpc, Env } from "../bindings/env.ts";

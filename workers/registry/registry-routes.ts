@@ -110,7 +110,7 @@ export function clusterUrl(context: GatewayContext, name: string): string {
 function recordJson(context: GatewayContext, record: ClusterRecord) {
   const { name, state, voters, regions, jurisdiction, properties, dueMs } = record;
   return {
-    kind: "RegisteredCluster",
+    kind: "RegisteredCluster" as const,
     name,
     url: clusterUrl(context, name),
     state,

@@ -1,19 +1,18 @@
 import { decode, encode } from "cborg/extended";
 import * as v from "valibot";
 import { parseClientJson } from "../../src/base/client-json.ts";
-import type { ApiRequest } from "../../src/controller/api/api.ts";
+import { type ApiRequest, RELAYED_REQUEST } from "../../src/controller/call-table.ts";
 import { isBatchedRead, isCoalescedLogRead, MAX_BATCH_SIZE } from "../bindings/batched-reads.ts";
 import type { RelayedCall } from "../bindings/env.ts";
-import { API_REQUEST } from "./api-request-schema.ts";
 
 const CALL = v.variant("method", [
-  v.object({ method: v.literal("api"), request: API_REQUEST }),
+  v.object({ method: v.literal("api"), request: RELAYED_REQUEST }),
   v.object({
     method: v.literal("reads"),
     requests: v.pipe(
       v.array(v.unknown()),
       v.maxLength(MAX_BATCH_SIZE),
-      v.array(API_REQUEST),
+      v.array(RELAYED_REQUEST),
       v.check(isBatch, "These requests cannot share a call"),
     ),
   }),

@@ -1,8 +1,8 @@
 // Reaches the other controllers on their controller listeners, as an Apache controller does (docs/internals/transport.md).
 
 import { attempt } from "../../src/base/malformed-error.ts";
-import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";
 import type { RestoreOrigin } from "../../src/controller/api/restore.ts";
+import type { ApiReply, ApiRequest } from "../../src/controller/call-table.ts";
 import { isPeerMessage, type PeerCall } from "../../src/controller/health/peer-messages.ts";
 import { APIS } from "../../src/protocol/apis.ts";
 import {

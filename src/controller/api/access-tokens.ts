@@ -1,5 +1,8 @@
 /** Access tokens in calls of the gateway: the first one of a cluster, changes, and what the API shows of a token. */
 
+import * as v from "valibot";
+import { integer, sha256, shortText, withWhat } from "../../limits/call-input.ts";
+
 /** The access token that a cluster is created with. It can create the others. */
 export interface FirstAccessToken {
   readonly tokenId: string;
@@ -9,25 +12,24 @@ export interface FirstAccessToken {
   readonly secretHash: string;
 }
 
-export type TokenChange =
+/** Leaves room for the current time in a safe integer. */
+const durationMs = integer(0, 2 ** 50);
+
+export const TOKEN_CHANGE = v.variant("what", [
   /** Idempotent: to create the same token again, with the same secret, succeeds and changes nothing. */
-  | {
-      readonly what: "create";
-      readonly tokenId: string;
-      readonly principal: string;
-      readonly secretHash: Uint8Array;
-      readonly description: string;
-      /** Null for a token that does not expire. */
-      readonly lifetimeMs: number | null;
-    }
+  withWhat("create", {
+    tokenId: shortText,
+    principal: shortText,
+    secretHash: sha256,
+    description: shortText,
+    /** Null for a token that does not expire. */
+    lifetimeMs: v.nullable(durationMs),
+  }),
   /** Replaces the secret. The previous one stays valid for `overlapMs`. */
-  | {
-      readonly what: "rotate";
-      readonly tokenId: string;
-      readonly secretHash: Uint8Array;
-      readonly overlapMs: number;
-    }
-  | { readonly what: "revoke"; readonly tokenId: string };
+  withWhat("rotate", { tokenId: shortText, secretHash: sha256, overlapMs: durationMs }),
+  withWhat("revoke", { tokenId: shortText }),
+]);
+export type TokenChange = v.InferOutput<typeof TOKEN_CHANGE>;
 
 /** An access token without its secret. */
 export interface AccessTokenFacts {

@@ -1,27 +1,49 @@
 /** Plans and operations that move replicas, as the gateway and the controller exchange them. */
 
-import type { OperationChange } from "../../state/operations/decide-operation-change.ts";
-import type { OperationGoal } from "../../state/operations/operation.ts";
+import * as v from "valibot";
+import { isUuid } from "../../base/uuid.ts";
+import {
+  flag,
+  int32,
+  integer,
+  listOf,
+  natural,
+  shortText,
+  withKind,
+  withWhat,
+} from "../../limits/call-input.ts";
 import type { OperationStatus } from "../../state/operations/operation-status.ts";
-import type { Goal, Move, Plan } from "../../state/planning/plan.ts";
-
-interface FactorGoal {
-  readonly kind: "replication-factor";
-  readonly topic: string;
-  readonly replicationFactor: number;
-}
+import type { Move, Plan } from "../../state/planning/plan.ts";
 
 /** A goal of the planner, with the name of a topic in place of its id. */
-export type PlanGoal = Exclude<Goal, { kind: "replication-factor" }> | FactorGoal;
+export const PLAN_GOAL = v.variant("kind", [
+  withKind("decommission", { brokerIds: listOf(int32) }),
+  withKind("rebalance", {}),
+  withKind("replication-factor", { topic: shortText, replicationFactor: integer(1, 2 ** 15 - 1) }),
+]);
+export type PlanGoal = v.InferOutput<typeof PLAN_GOAL>;
 
-export type RequestedGoal = PlanGoal | Extract<OperationGoal, { kind: "assignments" }>;
+const ASSIGNMENT = v.object({ topic: shortText, partitionIndex: int32, replicas: listOf(int32) });
+const REQUESTED_GOAL = v.variant("kind", [
+  ...PLAN_GOAL.options,
+  withKind("assignments", { partitions: listOf(ASSIGNMENT) }),
+]);
+export type RequestedGoal = v.InferOutput<typeof REQUESTED_GOAL>;
 
-export type RequestedChange =
-  | Exclude<OperationChange, { what: "start" }>
-  | (Omit<Extract<OperationChange, { what: "start" }>, "goal"> & {
-      readonly goal: RequestedGoal;
-      readonly validateOnly?: boolean;
-    });
+/** An `OperationChange` with the name of a topic in place of its id. */
+export const REQUESTED_CHANGE = v.variant("what", [
+  withWhat("start", {
+    operationId: v.pipe(v.string(), v.check(isUuid)),
+    goal: REQUESTED_GOAL,
+    rateBytesPerSecond: v.optional(natural),
+    maxMovesPerBroker: v.optional(int32),
+    validateOnly: flag,
+  }),
+  v.object({ what: v.picklist(["pause", "resume", "cancel"]) }),
+  withWhat("rate", { rateBytesPerSecond: natural }),
+  withWhat("recommission", { brokerIds: listOf(int32) }),
+]);
+export type RequestedChange = v.InferOutput<typeof REQUESTED_CHANGE>;
 
 /** Both fields are null if the caller may not describe the topic. */
 export interface VisiblePartition {

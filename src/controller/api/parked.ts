@@ -1,9 +1,9 @@
 /** What a parked controller keeps and replies, and when the gateway can rely on such replies (docs/internals/parking.md). */
 
 import { majorityOf } from "../../raft/progress/high-watermark.ts";
-import type { ApiReply, ApiRequest } from "./api.ts";
+import type { ApiFailure, ParkedReply } from "./api.ts";
 import type { ControllerStatus } from "./controller-status.ts";
-import type { ReadResult } from "./read-result.ts";
+import type { ClusterResult } from "./read-result.ts";
 
 /** The role in the status of a parked controller. */
 export const PARKED = "parked";
@@ -12,15 +12,24 @@ export const PARKED = "parked";
 export interface ParkedState {
   readonly status: ControllerStatus;
   /** The result of the gateway's own read of the cluster. */
-  readonly cluster: ReadResult;
+  readonly cluster: ClusterResult;
 }
 
 /** Wakes a parked controller. It replies as soon as it has started. */
-export const WAKE: ApiRequest = { kind: "read", sender: null, read: { what: "features" } };
+export const WAKE = { kind: "read", sender: null, read: { what: "features" } } as const;
+
+/** The reply to any call; null if there is none. */
+type AnyReply = ApiFailure | { readonly kind: string } | null;
 
 /** What a parked controller would reply with a majority; undefined for the reply of any other. */
-export function parkedReplyOf(reply: ApiReply | null): ApiReply | undefined {
-  return reply?.kind === "not-controller" ? reply.parked?.reply : undefined;
+export function parkedReplyOf(reply: AnyReply): ParkedReply | undefined {
+  return isNotController(reply) ? reply.parked?.reply : undefined;
+}
+
+function isNotController(
+  reply: AnyReply,
+): reply is Extract<ApiFailure, { kind: "not-controller" }> {
+  return reply?.kind === "not-controller";
 }
 
 /** Far longer than the voters take to park one after the other, and shorter than a check of readiness. */
@@ -33,15 +42,15 @@ const MAJORITY_WAIT_MS = 1000;
 export class ParkedReplies {
   /** The epoch of each controller whose last reply was that of a parked one. */
   readonly #epochs = new Map<number, number>();
-  readonly #kinds = new Map<number, ApiReply["kind"]>();
+  readonly #kinds = new Map<number, string>();
   /** Those that were asked again, after all others. */
   readonly #repeated = new Set<number>();
   #firstMs = Number.POSITIVE_INFINITY;
 
   /** Adds the reply of a controller. Returns the reply of the parked cluster once a majority has given it; else null. */
-  add(controllerId: number, reply: ApiReply | null, nowMs: number): ApiReply | null {
+  add(controllerId: number, reply: AnyReply, nowMs: number): ParkedReply | null {
     if (this.#epochs.delete(controllerId)) this.#repeated.add(controllerId);
-    if (reply?.kind !== "not-controller" || reply.parked === undefined) return null;
+    if (!isNotController(reply) || reply.parked === undefined) return null;
     const { epoch, parked } = reply;
     this.#firstMs = Math.min(this.#firstMs, nowMs);
     this.#epochs.set(controllerId, epoch);

@@ -1,11 +1,9 @@
-/** The results of metadata reads: plain data that survives a structured clone. */
+/** The parts of the results of metadata reads: plain data that survives a structured clone. */
 
-import type { ErrorName } from "../../base/error-code.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import type { BatchCause } from "../../protocol/batch-cause.ts";
 import type { LeaderChange } from "../../raft/role-history.ts";
-import type { AbsentBroker, RiskCounts, StopRisk } from "../../state/brokers/stop-check.ts";
-import type { DescribedConfig } from "../../state/configs/described-config.ts";
+import type { StopRisk } from "../../state/brokers/stop-check.ts";
 import type {
   AclState,
   BrokerState,
@@ -13,16 +11,12 @@ import type {
   ConfigSetting,
   ControllerState,
   DelegationTokenState,
-  FeatureRange,
   PartitionState,
   TopicState,
 } from "../../state/model/metadata-view.ts";
-import type { MinIsrCounts, MinIsrState } from "../../state/partitions/min-isr.ts";
-import type { ClusterCounts } from "../../state/table/cluster-counts.ts";
-import type { AccessTokenFacts } from "./access-tokens.ts";
+import type { MinIsrState } from "../../state/partitions/min-isr.ts";
 import type { ControllerEndpoint } from "./controller-facts.ts";
-import type { BatchPosition, BatchSummary, RetainedOffsets, VoterSetEntry } from "./log-record.ts";
-import type { PlannedMove, PlanSummary, VisibleOperation } from "./operations.ts";
+import type { BatchSummary } from "./log-record.ts";
 
 export interface QuorumReplica {
   readonly replicaId: number;
@@ -157,168 +151,16 @@ export interface HistoryEntry {
   readonly batch: BatchSummary | null;
 }
 
-/** The result of a `MetadataRead`, which has the same `what`. */
-export type ReadResult =
-  | ({
-      readonly what: "history";
-      readonly entries: readonly HistoryEntry[];
-      readonly oldestOffset: number;
-    } & NextPage)
-  | ({
-      readonly what: "diff";
-      readonly changes: readonly MetadataChange[];
-      readonly examinedRecords: number;
-    } & NextPage)
-  | {
-      readonly what: "log-batch";
-      readonly batch: BatchPosition;
-      readonly atOffset: number;
-      readonly retained: RetainedOffsets;
-    }
-  | {
-      readonly what: "timeline";
-      readonly batches: readonly BatchPosition[];
-      readonly retained: RetainedOffsets;
-    }
-  | ({ readonly what: "elections"; readonly elections: readonly ElectionDetails[] } & NextPage)
-  | ({
-      readonly what: "voter-sets";
-      readonly sets: readonly VoterSetEntry[];
-      readonly logStartOffset: number;
-    } & NextPage)
-  /** The counts of all parts add up to those of the cluster. */
-  | ({ readonly what: "counts"; readonly counts: ClusterCounts } & NextPage)
-  | ({ readonly what: "min-isr-counts"; readonly counts: MinIsrCounts } & NextPage)
-  | ({
-      readonly what: "replica-counts";
-      readonly brokers: readonly ReplicaCounts[];
-      readonly rackViolations: number;
-    } & NextPage)
-  /** `counts` includes the partitions that the caller may not see. */
-  | ({
-      readonly what: "stop-risks";
-      readonly counts: RiskCounts;
-      readonly risks: readonly NamedRisk[];
-    } & NextPage)
-  | {
-      readonly what: "absent-brokers";
-      readonly absent: readonly AbsentBroker[];
-      /** Of the oldest heartbeat among the other brokers; 0 unless this controller is active. */
-      readonly heartbeatAgeMs: number;
-      /** False if the controller knows no min.insync.replicas for all topics, so that the files of brokers decide. */
-      readonly hasMinIsrDefault: boolean;
-    }
-  /** By broker id; null for a broker without a session. */
-  | { readonly what: "heartbeats"; readonly agesMs: Readonly<Record<number, number | null>> }
-  | ({ readonly what: "marked-partitions" } & Omit<FoundPartitions, "found">)
-  | {
-      readonly what: "cluster";
-      readonly clusterId: string;
-      readonly controllerId: number;
-      readonly metadataVersion: number;
-      readonly features: Readonly<Record<string, number>>;
-      /** The operations that the caller is authorized for (KIP-430): bit n stands for operation n. */
-      readonly authorizedOperations: number;
-    }
-  | {
-      readonly what: "features";
-      readonly finalized: Readonly<Record<string, number>>;
-      /** The features that this controller supports, in name order. */
-      readonly supported: readonly FeatureRange[];
-    }
-  | { readonly what: "brokers"; readonly brokers: readonly BrokerState[] }
-  | { readonly what: "broker"; readonly broker: BrokerState | null }
-  | { readonly what: "controllers"; readonly controllers: readonly ControllerState[] }
-  | ({
-      readonly what: "topics";
-      readonly topics: readonly ListedTopic[];
-    } & VisiblePage)
-  | {
-      readonly what: "topic";
-      readonly topic: TopicState | null;
-      /** In index order. */
-      readonly partitions: readonly DescribedPartition[];
-      readonly more: boolean;
-      /** The number of replicas of partition 0. */
-      readonly replicationFactor: number;
-      readonly etag: string;
-      /** The operations that the caller is authorized for (KIP-430): bit n stands for operation n. */
-      readonly authorizedOperations: number;
-    }
-  | {
-      readonly what: "configs";
-      /** False when the topic or broker does not exist. */
-      readonly found: boolean;
-      readonly configs: readonly DescribedConfig[];
-      readonly etag: string;
-    }
-  | ({
-      readonly what: "all-topic-configs";
-      readonly topics: readonly {
-        readonly name: string;
-        readonly configs: readonly DescribedConfig[];
-      }[];
-    } & VisiblePage)
-  | ({
-      readonly what: "all-broker-configs";
-      readonly brokers: readonly {
-        readonly brokerId: number;
-        readonly configs: readonly DescribedConfig[];
-      }[];
-    } & NextPage)
-  | ({ readonly what: "replicas-of-broker" } & FoundPartitions)
-  | ({ readonly what: "reassignments" } & FoundPartitions)
-  /** The read has to be repeated at the same offset: at once, or later if another plan is being computed. */
-  | { readonly what: "plan"; readonly progress: "computing" | "waiting" }
-  | {
-      readonly what: "plan";
-      readonly progress: "refused";
-      readonly error: ErrorName;
-      readonly message: string | null;
-    }
-  | ({
-      readonly what: "plan";
-      readonly progress: "done";
-      readonly summary: PlanSummary;
-      readonly moves: readonly PlannedMove[];
-    } & VisiblePage)
-  /** The current operation, or else the last one; null before the first. */
-  | { readonly what: "operation"; readonly operation: VisibleOperation | null }
-  | ({
-      readonly what: "acls";
-      /** True when no authorizer is configured. */
-      readonly disabled: boolean;
-      readonly acls: readonly AclState[];
-    } & NextPage)
-  | ({ readonly what: "quotas"; readonly quotas: readonly ClientQuotaState[] } & NextPage)
-  | ({
-      readonly what: "scram-credentials";
-      readonly credentials: readonly ScramCredentialFacts[];
-    } & NextPage)
-  | ({
-      readonly what: "access-tokens";
-      readonly tokens: readonly AccessTokenFacts[];
-    } & NextPage)
-  | { readonly what: "access-token"; readonly token: AccessTokenFacts | null }
-  | ({
-      readonly what: "config-resources";
-      /** In name order. */
-      readonly names: readonly string[];
-    } & NextPage)
-  | ({
-      readonly what: "delegation-tokens";
-      /** True when delegation tokens are disabled. */
-      readonly disabled: boolean;
-      readonly tokens: readonly DelegationTokenFacts[];
-    } & VisiblePage)
-  | {
-      readonly what: "delegation-token";
-      readonly disabled: boolean;
-      /** Null when the token does not exist or the caller may not see it. */
-      readonly token: DelegationTokenFacts | null;
-    }
-  | ({ readonly what: "image"; readonly items: readonly ImageItem[] } & NextPage)
-  | { readonly what: "quorum"; readonly quorum: QuorumDescription };
+/** The result of the read `cluster`, which a parked controller stores. */
+export interface ClusterResult {
+  readonly what: "cluster";
+  readonly clusterId: string;
+  readonly controllerId: number;
+  readonly metadataVersion: number;
+  readonly features: Readonly<Record<string, number>>;
+  /** The operations that the caller is authorized for (KIP-430): bit n stands for operation n. */
+  readonly authorizedOperations: number;
+}
 
 export interface Election {
   readonly leaderId: number;

@@ -1,23 +1,28 @@
 /** The data with which the gateway starts unformatted controllers from a snapshot, and reads the log of a survivor. */
 
+import * as v from "valibot";
+import { anyBytes, natural, shortText } from "../../limits/call-input.ts";
 import type { Address } from "../../raft/membership/peer-endpoints.ts";
 import type { EpochEnd } from "../../raft/storage/raft-log.ts";
+import { SNAPSHOT_ID } from "./snapshots.ts";
 
 /** Consecutive bytes of a checkpoint file. */
-export interface SnapshotPart {
+export const SNAPSHOT_PART = v.object({
   /** Identifies the content of the whole file. */
-  readonly restoreId: string;
-  readonly snapshotId: EpochEnd;
+  restoreId: shortText,
+  snapshotId: SNAPSHOT_ID,
   /** The position of the first byte in the file. */
-  readonly position: number;
-  readonly bytes: Uint8Array;
-}
+  position: natural,
+  bytes: anyBytes,
+});
+export type SnapshotPart = v.InferOutput<typeof SNAPSHOT_PART>;
 
 /** A part of one controller's storage. `start` is a position in its latest snapshot, or an offset of its log. */
-export interface CopyRange {
-  readonly what: "facts" | "snapshot" | "log";
-  readonly start: number;
-}
+export const COPY_RANGE = v.object({
+  what: v.picklist(["facts", "snapshot", "log"]),
+  start: natural,
+});
+export type CopyRange = v.InferOutput<typeof COPY_RANGE>;
 
 export interface CopyFacts {
   readonly directoryId: string;

@@ -4,8 +4,6 @@
  * route makes of it, and the events of the log feed.
  */
 
-import type { ReadResult } from "./read-result.ts";
-
 /**
  * The JSON text of a result.
  *
@@ -17,7 +15,7 @@ import type { ReadResult } from "./read-result.ts";
 export type ResultJson = string;
 
 interface Result {
-  readonly result: ReadResult;
+  readonly result: object;
   readonly json?: ResultJson;
 }
 

@@ -1,15 +1,21 @@
 /** Requests for the snapshots of a controller, and what it reports about its storage. */
 
+import * as v from "valibot";
+import { int32, natural, withWhat } from "../../limits/call-input.ts";
 import type { BrokerAhead } from "../../raft/progress/observer-guard.ts";
 import type { Snapshot, SnapshotId } from "../../raft/storage/snapshot-store.ts";
 
-export type SnapshotAction =
+export const SNAPSHOT_ID = v.object({ endOffset: natural, epoch: int32 });
+
+export const SNAPSHOT_ACTION = v.variant("what", [
   /** The reply is `snapshots`. */
-  | { readonly what: "list" }
+  withWhat("list", {}),
   /** Starts a snapshot unless one reaches `endOffset`, which is committed. The reply is `snapshots`, and does not wait. */
-  | { readonly what: "create"; readonly endOffset: number }
+  withWhat("create", { endOffset: natural }),
   /** The reply is `snapshot-part`. `position` is in bytes. */
-  | { readonly what: "read"; readonly id: SnapshotId; readonly position: number };
+  withWhat("read", { id: SNAPSHOT_ID, position: natural }),
+]);
+export type SnapshotAction = v.InferOutput<typeof SNAPSHOT_ACTION>;
 
 export interface StorageFacts {
   /** The snapshots that were deleted last, then the live ones; oldest first. */

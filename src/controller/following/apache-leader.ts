@@ -7,9 +7,7 @@ import type { WorkBudget } from "../../base/work-budget.ts";
 import { type Position, positionIn, positionRequest } from "../../raft/kafka-substitutes.ts";
 import { majorityOf } from "../../raft/progress/high-watermark.ts";
 import type { Replica } from "../../raft/replica.ts";
-import { RESTART_ADVICE } from "../../state/brokers/decide-maintenance.ts";
-import { APACHE_ADVICE } from "../../state/operations/operation.ts";
-import type { ApiReply, ApiRequest } from "../api/api.ts";
+import type { ApiFailure } from "../api/api.ts";
 import type { QuorumDescription } from "../api/read-result.ts";
 import type { Settings } from "../config/settings.ts";
 import type { PeerMessages } from "../health/peer-messages.ts";
@@ -33,7 +31,7 @@ interface WaitingRead {
   /** Whether the read needs `quorum`. */
   readonly describes: boolean;
   /** Gets null when the committed state may be read. */
-  onEnd(refusal: ApiReply | null): void;
+  onEnd(refusal: ApiFailure | null): void;
 }
 
 /** Reads that share one request to the leader. */
@@ -48,7 +46,9 @@ interface Round {
 /** Below the gateway's timeout for one attempt. */
 const TIMEOUT_MS = 3000;
 const MAX_WAITING = 1000;
-const DESCRIPTION_DENIED: ApiReply = {
+const GENERAL_ADVICE =
+  "Use Kafka's tools, or restart that controller so that another one is elected.";
+const DESCRIPTION_DENIED: ApiFailure = {
   kind: "refused",
   error: "BROKER_NOT_AVAILABLE",
   message:
@@ -69,6 +69,10 @@ export class ApacheLeader {
     this.idleRuns = new IdleRuns(parts.metadata.log, parts.budget);
   }
 
+  get id(): number {
+    return this.#parts.replica.leaderId;
+  }
+
   get isFollowed(): boolean {
     const { replica, peerMessages } = this.#parts;
     return replica.role === "follower" && peerMessages.apachePeers.has(replica.leaderId);
@@ -80,17 +84,8 @@ export class ApacheLeader {
   }
 
   /** The reply to a call that only a Quorate leader can execute. */
-  refusalOf({ kind }: ApiRequest): ApiReply {
-    if (kind === "change-maintenance") {
-      // Not an error that clients retry: a Quorate leader of this quorum would refuse a reservation too.
-      const message = `The active controller is an Apache controller, which ignores a maintenance. ${RESTART_ADVICE}`;
-      return { kind: "refused", error: "POLICY_VIOLATION", message };
-    }
-    const advice =
-      kind === "change-operation"
-        ? APACHE_ADVICE
-        : "Use Kafka's tools, or restart that controller so that another one is elected.";
-    const message = `The active controller (${this.#parts.replica.leaderId}) is an Apache controller, so the HTTP API serves only reads. ${advice} Nothing was changed.`;
+  refusal(advice = GENERAL_ADVICE): ApiFailure {
+    const message = `The active controller (${this.id}) is an Apache controller, so the HTTP API serves only reads. ${advice} Nothing was changed.`;
     return { kind: "refused", error: "BROKER_NOT_AVAILABLE", message };
   }
 
@@ -131,7 +126,7 @@ export class ApacheLeader {
     return this.#rounds[0]?.deadlineMs ?? Number.POSITIVE_INFINITY;
   }
 
-  #refusalOf({ describes }: WaitingRead, round: Round, isOver: boolean): ApiReply | null {
+  #refusalOf({ describes }: WaitingRead, round: Round, isOver: boolean): ApiFailure | null {
     if (isOver) return notControllerReply(this.#parts.replica);
     return describes && round.isDescriptionDenied ? DESCRIPTION_DENIED : null;
   }

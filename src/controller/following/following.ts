@@ -7,7 +7,7 @@ import { DamageError } from "../../base/damage-error.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { METADATA_FEATURE } from "../../state/features/metadata-version.ts";
-import type { ApiReply, ApiRequest } from "../api/api.ts";
+import type { ApiFailure } from "../api/api.ts";
 import { MAX_READY_STALENESS_MS, readOnlyMessage, type Staleness } from "../api/follower.ts";
 import type { QuorumDescription } from "../api/read-result.ts";
 import type { Settings } from "../config/settings.ts";
@@ -30,13 +30,13 @@ interface FollowingParts {
 const DESCRIBE_INTERVAL_MS = 1000;
 /** A replaced leader resigns sooner: after 1.5 times the fetch timeout, which is 2 s by default. */
 const MAX_REPLACED_MS = 30_000;
-const SERVED: ReadonlySet<ApiRequest["kind"]> = new Set([
-  "authenticate",
-  "copy",
-  "log",
-  "read",
-  "snapshot",
-]);
+
+/** The fields of a call that matter to a follower. */
+interface FollowerCall {
+  readonly kind: string;
+  readonly read?: { readonly what: string };
+  readonly requiresProgress?: boolean | undefined;
+}
 
 export class Following {
   readonly #parts: FollowingParts;
@@ -89,11 +89,14 @@ export class Following {
   }
 
   /** Returns a `reply` that adds the age of the result. A read may take several events, so its start counts. */
-  withStaleness(request: ApiRequest, reply: (reply: ApiReply & Staleness) => void) {
-    const isOfQuorum = request.kind === "read" && request.read.what === "quorum";
+  withStaleness<Reply extends object>(
+    request: FollowerCall,
+    reply: (reply: Reply & Staleness) => void,
+  ) {
+    const isOfQuorum = request.read?.what === "quorum";
     const sinceMs = this.#sinceMs();
     const describedMs = (isOfQuorum ? this.#described?.timeMs : null) ?? Number.POSITIVE_INFINITY;
-    return (result: ApiReply): void => {
+    return (result: Reply): void => {
       // A read of the log gets the records that have arrived while it waited.
       const fromMs = request.kind === "log" ? this.#sinceMs() : sinceMs;
       const { nowMs } = this.#parts.scheduler;
@@ -102,11 +105,11 @@ export class Following {
   }
 
   /** The reply to a call that the copy cannot serve; else null. */
-  refusalOf(request: ApiRequest, nowMs: number): ApiReply | null {
+  refusalOf(request: FollowerCall, needsLeader: boolean, nowMs: number): ApiFailure | null {
     if (request.kind === "member") return null;
-    if (!SERVED.has(request.kind))
+    if (needsLeader)
       return { kind: "refused", error: "INVALID_REQUEST", message: readOnlyMessage() };
-    if (request.kind === "read" && request.requiresProgress === true) {
+    if (request.requiresProgress === true) {
       const reason = this.#whyNotReady(nowMs);
       return reason === null ? null : { kind: "stalled", reason };
     }

@@ -3,9 +3,11 @@
  * events, so every access checks what is retained.
  */
 
+import type * as v from "valibot";
 import type { Steps } from "../../base/steps.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";
 import { WorkCost } from "../../base/work-budget.ts";
+import type { InputOf } from "../../limits/call-input.ts";
 import { type Batch, readBatches } from "../../protocol/record-batch.ts";
 import type { MetadataReader } from "../../state/table/metadata-reader.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
@@ -13,6 +15,7 @@ import type { BatchPosition, RetainedOffsets, VoterSetEntry } from "../api/log-r
 import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import { positionAt } from "../reads/batch-positions.ts";
 import type { IdleRuns } from "../reads/idle-runs.ts";
+import { metadataRead, type RequiredAction } from "../reads/read-entry.ts";
 import { oldestReadableOffset, viewAtOffset } from "../reads/view-at-offset.ts";
 import { describeVoterSet, type StoredVoters, voterSetsBefore } from "../reads/voter-history.ts";
 
@@ -127,4 +130,16 @@ export class Past {
       yield batch;
     }
   }
+}
+
+/** Declares a read that looks at more than one state. Its `run` can also throw an UnreadableOffsetError. */
+export function pastRead<Fields extends v.ObjectEntries, Result extends object>(entry: {
+  readonly input: Fields;
+  readonly permission: RequiredAction<InputOf<Fields>>;
+  run(past: Past, read: InputOf<Fields>): Result;
+}) {
+  return metadataRead<Fields, Result, { past(): Past }>({
+    ...entry,
+    run: (_, read, { past }) => entry.run(past(), read),
+  });
 }

@@ -4,16 +4,19 @@
  * needs no memory of earlier pages.
  */
 
+import * as v from "valibot";
 import { ByteReader } from "../../base/byte-reader.ts";
-import { countSteps, type Steps } from "../../base/steps.ts";
+import { countSteps } from "../../base/steps.ts";
+import { flag, integer, keyOf, listOf } from "../../limits/call-input.ts";
 import { decodeRecord, type MetadataRecord } from "../../protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../protocol/record-batch.ts";
 import { MAX_PAGE_SIZE, measuring } from "../../state/model/text-size.ts";
 import { pageOf } from "../../state/table/rows/partition-page.ts";
-import type { ReadOf } from "../api/api.ts";
-import type { MetadataChange, ReadResult } from "../api/read-result.ts";
+import { PAGE } from "../api/api.ts";
+import type { ImageItem, MetadataChange } from "../api/read-result.ts";
 import { InvalidPositionError, PositionReader, positionText } from "../reads/page-position.ts";
-import { type Past, UnreadableOffsetError } from "./past.ts";
+import { readAllMetadata } from "../reads/read-permissions.ts";
+import { type Past, pastRead, UnreadableOffsetError } from "./past.ts";
 import { subjectsOf } from "./record-subjects.ts";
 import { changesOf, lastWriteOf, type Subject } from "./subjects.ts";
 
@@ -34,58 +37,77 @@ interface Place {
   readonly subject: Subject | null;
 }
 
-export function* readDiff(past: Past, read: ReadOf<"diff">): Steps<ReadResult> {
-  const { fromOffset, toOffset, kinds, page } = read;
-  const low = Math.min(fromOffset, toOffset);
-  const high = Math.max(fromOffset, toOffset);
-  past.requireState(fromOffset);
-  past.requireState(toOffset);
-  const position = new PositionReader(page.after ?? positionText([low + 1, 0]));
-  const start = { offset: position.offset(), index: position.number() };
-  if (start.offset <= low || start.offset > high + 1) throw new InvalidPositionError();
-  const views = { before: past.view(fromOffset), after: past.view(toOffset) };
-  const [older, newer] =
-    fromOffset < toOffset ? [views.before, views.after] : [views.after, views.before];
-  const isOmitted = ({ page: at }: Subject): boolean =>
-    read.omitsImplied === true &&
-    at !== undefined &&
-    (older.topicById(at.topicId) === null || newer.topicById(at.topicId) === null);
-  const isLastWrite = (subject: Subject, offset: number): boolean => {
-    const topicId = subject.page?.topicId;
-    // A shared row keeps no trace of a deleted page.
-    const isDeleted = topicId !== undefined && newer.topicById(topicId) === null;
-    return isDeleted
-      ? past.view(offset).topicById(topicId) === null
-      : lastWriteOf(subject, newer) === offset;
-  };
-  const changes: MetadataChange[] = [];
-  const pageUntil = (offset: number, next: string | null): ReadResult => {
-    past.requireState(low);
-    return { what: "diff", changes, examinedRecords: offset - low - 1, next };
-  };
-  let compared = 0;
-  let size = 0;
-  let endOffset = start.offset;
-  for (const place of placesFrom(past, start, high)) {
-    yield;
-    if (place === null) continue;
-    const { subject, index } = place;
-    const { baseOffset, lastOffset } = place.batch;
-    endOffset = lastOffset + 1;
-    if (compared >= MAX_COMPARED || changes.length >= page.limit || size >= MAX_PAGE_SIZE) {
-      return pageUntil(baseOffset, positionText([baseOffset, index]));
-    }
-    if (subject === null || kinds?.includes(subject.kind) === false) continue;
-    compared += 1;
-    if (isOmitted(subject) || !isLastWrite(subject, lastOffset)) continue;
-    const found = changesOf(subject, views, lastOffset);
-    changes.push(...found);
-    yield* countSteps(found.length);
-    for (const change of found) size += yield* measuring(change);
-  }
-  endOffset = Math.min(past.busyRange(endOffset).startOffset, high + 1);
-  return pageUntil(endOffset, endOffset > high ? null : positionText([endOffset, 0]));
-}
+const ITEM_KIND = keyOf<ImageItem["kind"]>({
+  ...{ feature: 0, controller: 0, broker: 0, topic: 0, partition: 0, config: 0, quota: 0 },
+  ...{ "scram-credential": 0, "delegation-token": 0, acl: 0, "producer-ids": 0 },
+});
+
+export const diffReads = {
+  diff: pastRead({
+    input: {
+      fromOffset: integer(-1),
+      toOffset: integer(-1),
+      /** Null for all kinds. */
+      kinds: v.nullable(listOf(ITEM_KIND)),
+      /** Leaves out the partitions of topics that exist at only one of the offsets. */
+      omitsImplied: flag,
+      page: PAGE,
+    },
+    permission: readAllMetadata,
+    *run(past, read) {
+      const { fromOffset, toOffset, kinds, page } = read;
+      const low = Math.min(fromOffset, toOffset);
+      const high = Math.max(fromOffset, toOffset);
+      past.requireState(fromOffset);
+      past.requireState(toOffset);
+      const position = new PositionReader(page.after ?? positionText([low + 1, 0]));
+      const start = { offset: position.offset(), index: position.number() };
+      if (start.offset <= low || start.offset > high + 1) throw new InvalidPositionError();
+      const views = { before: past.view(fromOffset), after: past.view(toOffset) };
+      const [older, newer] =
+        fromOffset < toOffset ? [views.before, views.after] : [views.after, views.before];
+      const isOmitted = ({ page: at }: Subject): boolean =>
+        read.omitsImplied === true &&
+        at !== undefined &&
+        (older.topicById(at.topicId) === null || newer.topicById(at.topicId) === null);
+      const isLastWrite = (subject: Subject, offset: number): boolean => {
+        const topicId = subject.page?.topicId;
+        // A shared row keeps no trace of a deleted page.
+        const isDeleted = topicId !== undefined && newer.topicById(topicId) === null;
+        return isDeleted
+          ? past.view(offset).topicById(topicId) === null
+          : lastWriteOf(subject, newer) === offset;
+      };
+      const changes: MetadataChange[] = [];
+      const pageUntil = (offset: number, next: string | null) => {
+        past.requireState(low);
+        return { changes, examinedRecords: offset - low - 1, next };
+      };
+      let compared = 0;
+      let size = 0;
+      let endOffset = start.offset;
+      for (const place of placesFrom(past, start, high)) {
+        yield;
+        if (place === null) continue;
+        const { subject, index } = place;
+        const { baseOffset, lastOffset } = place.batch;
+        endOffset = lastOffset + 1;
+        if (compared >= MAX_COMPARED || changes.length >= page.limit || size >= MAX_PAGE_SIZE) {
+          return pageUntil(baseOffset, positionText([baseOffset, index]));
+        }
+        if (subject === null || kinds?.includes(subject.kind) === false) continue;
+        compared += 1;
+        if (isOmitted(subject) || !isLastWrite(subject, lastOffset)) continue;
+        const found = changesOf(subject, views, lastOffset);
+        changes.push(...found);
+        yield* countSteps(found.length);
+        for (const change of found) size += yield* measuring(change);
+      }
+      endOffset = Math.min(past.busyRange(endOffset).startOffset, high + 1);
+      return pageUntil(endOffset, endOffset > high ? null : positionText([endOffset, 0]));
+    },
+  }),
+};
 
 /** The places of one page, up to `high`. Null is a place to pause. */
 function* placesFrom(

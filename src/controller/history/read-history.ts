@@ -3,19 +3,22 @@
  * its cost depends on neither the length of the log nor the size of the cluster.
  */
 
+import * as v from "valibot";
 import type { Steps } from "../../base/steps.ts";
 import { DEFAULT_UNITS } from "../../base/work-budget.ts";
+import { keyOf, natural, shortText } from "../../limits/call-input.ts";
 import { type RecordName, recordTypeOf } from "../../protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../protocol/record-batch.ts";
 import { ConfigResource, type MetadataView } from "../../state/model/metadata-view.ts";
 import { MAX_PAGE_SIZE, measuring } from "../../state/model/text-size.ts";
-import type { HistoryResource, ReadOf } from "../api/api.ts";
+import { PAGE } from "../api/api.ts";
 import type { BatchSummary, LogRecordJson } from "../api/log-record.ts";
-import type { HistoryEntry, ReadResult } from "../api/read-result.ts";
+import type { HistoryEntry } from "../api/read-result.ts";
 import { positionOf } from "../reads/batch-positions.ts";
 import { PositionReader, positionText } from "../reads/page-position.ts";
+import { readAllMetadata } from "../reads/read-permissions.ts";
 import { causeOf, recordJson } from "../reads/record-json.ts";
-import type { Past } from "./past.ts";
+import { type Past, pastRead } from "./past.ts";
 import {
   brokerSubject,
   changesOf,
@@ -46,39 +49,56 @@ const BROKER_RECORDS: ReadonlySet<RecordName> = new Set([
   "unfenceBroker",
 ]);
 
-export function* readHistory(past: Past, { resource, page }: ReadOf<"history">): Steps<ReadResult> {
-  const start = page.after === null ? past.offset : new PositionReader(page.after).offset();
-  const { oldestOffset: firstOffset } = past.retained();
-  const found: HistoryEntry[] = [];
-  let after = past.view(Math.min(start, past.offset));
-  let next: string | null = null;
-  let size = 0;
-  for (let versions = 0; ; versions++) {
-    const written = subjectsOf(resource, [after]).map((subject) => lastWriteOf(subject, after));
-    const offset = Math.max(...written);
-    if (offset <= firstOffset) break;
-    const isFull =
-      found.length >= page.limit || size >= MAX_PAGE_SIZE || past.spentUnits > MAX_UNITS;
-    if (isFull || versions >= MAX_VERSIONS || past.bytesRead > MAX_LOG_BYTES) {
-      next = positionText([offset]);
-      break;
-    }
-    const views = { before: past.view(offset - 1), after };
-    const subjects = subjectsOf(resource, [views.before, after]);
-    const changes = past.measured(() => subjects.flatMap((one) => changesOf(one, views, offset)));
-    if (changes.length > 0) {
-      const batch = past.batch(offset);
-      found.push({ offset, changes, batch: batch && (yield* summaryOf(past, batch)) });
-    }
-    for (const change of changes) size += yield* measuring(change);
-    after = views.before;
-    yield;
-  }
-  // Versions may have been pruned between the steps.
-  const { oldestOffset } = past.retained();
-  const entries = found.filter(({ offset }) => offset > oldestOffset);
-  return { what: "history", entries, oldestOffset, next };
-}
+/** A resource with its configs, or only one partition or config of it. The empty name of a broker stands for all. */
+const HISTORY_RESOURCE = v.object({
+  type: keyOf(ConfigResource),
+  name: shortText,
+  partitionIndex: v.nullable(natural),
+  configName: v.nullable(shortText),
+});
+export type HistoryResource = v.InferOutput<typeof HISTORY_RESOURCE>;
+
+export const historyReads = {
+  history: pastRead({
+    input: { resource: HISTORY_RESOURCE, page: PAGE },
+    permission: readAllMetadata,
+    *run(past, { resource, page }) {
+      const start = page.after === null ? past.offset : new PositionReader(page.after).offset();
+      const { oldestOffset: firstOffset } = past.retained();
+      const found: HistoryEntry[] = [];
+      let after = past.view(Math.min(start, past.offset));
+      let next: string | null = null;
+      let size = 0;
+      for (let versions = 0; ; versions++) {
+        const written = subjectsOf(resource, [after]).map((subject) => lastWriteOf(subject, after));
+        const offset = Math.max(...written);
+        if (offset <= firstOffset) break;
+        const isFull =
+          found.length >= page.limit || size >= MAX_PAGE_SIZE || past.spentUnits > MAX_UNITS;
+        if (isFull || versions >= MAX_VERSIONS || past.bytesRead > MAX_LOG_BYTES) {
+          next = positionText([offset]);
+          break;
+        }
+        const views = { before: past.view(offset - 1), after };
+        const subjects = subjectsOf(resource, [views.before, after]);
+        const changes = past.measured(() =>
+          subjects.flatMap((one) => changesOf(one, views, offset)),
+        );
+        if (changes.length > 0) {
+          const batch = past.batch(offset);
+          found.push({ offset, changes, batch: batch && (yield* summaryOf(past, batch)) });
+        }
+        for (const change of changes) size += yield* measuring(change);
+        after = views.before;
+        yield;
+      }
+      // Versions may have been pruned between the steps.
+      const { oldestOffset } = past.retained();
+      const entries = found.filter(({ offset }) => offset > oldestOffset);
+      return { entries, oldestOffset, next };
+    },
+  }),
+};
 
 /** The rows of a partition depend on the id that its topic has in `views`. */
 function subjectsOf(resource: HistoryResource, views: readonly MetadataView[]): Subject[] {

@@ -1,27 +1,58 @@
 /** Finds batches of the log by offset and by time, and samples the log for a timeline. */
 
+import * as v from "valibot";
 import type { Steps } from "../../base/steps.ts";
-import type { ReadOf } from "../api/api.ts";
+import { integer, natural } from "../../limits/call-input.ts";
 import type { BatchPosition } from "../api/log-record.ts";
-import type { ReadResult } from "../api/read-result.ts";
-import type { Past } from "./past.ts";
+import { readAllMetadata } from "../reads/read-permissions.ts";
+import { type Past, pastRead } from "./past.ts";
 
 /** A sample costs the read of a whole batch, which can have more than a megabyte. */
 const MAX_SAMPLED_BYTES = 8_000_000;
 
-export function* readLogBatch(past: Past, read: ReadOf<"log-batch">): Steps<ReadResult> {
-  const wanted =
-    read.timestampMs === null
-      ? (read.offset ?? past.offset)
-      : yield* lastOffsetUntil(past, read.timestampMs);
-  const batch = nearestBatch(past, wanted);
-  const retained = past.retained();
-  // Before the start of the log, every offset with a state can be read.
-  const complete =
-    wanted >= batch.lastOffset ? batch.lastOffset : Math.min(wanted, batch.baseOffset - 1);
-  const atOffset = Math.max(complete, retained.oldestOffset);
-  return { what: "log-batch", batch, atOffset, retained };
-}
+export const timelineReads = {
+  "log-batch": pastRead({
+    input: {
+      /** Null stands for the newest offset. */
+      offset: v.nullable(natural),
+      timestampMs: v.nullable(natural),
+    },
+    permission: readAllMetadata,
+    *run(past, read) {
+      const wanted =
+        read.timestampMs === null
+          ? (read.offset ?? past.offset)
+          : yield* lastOffsetUntil(past, read.timestampMs);
+      const batch = nearestBatch(past, wanted);
+      const retained = past.retained();
+      // Before the start of the log, every offset with a state can be read.
+      const complete =
+        wanted >= batch.lastOffset ? batch.lastOffset : Math.min(wanted, batch.baseOffset - 1);
+      const atOffset = Math.max(complete, retained.oldestOffset);
+      return { batch, atOffset, retained };
+    },
+  }),
+  timeline: pastRead({
+    input: { fromOffset: natural, toOffset: v.nullable(natural), samples: integer(2, 1000) },
+    permission: readAllMetadata,
+    *run(past, read) {
+      const first = Math.max(read.fromOffset, past.logStartOffset);
+      const last = Math.min(read.toOffset ?? past.offset, past.offset);
+      const batches: BatchPosition[] = [];
+      for (const index of first <= last ? coarseToFine(read.samples) : []) {
+        if (past.bytesRead > MAX_SAMPLED_BYTES) break;
+        const offset = first + Math.round(((last - first) * index) / (read.samples - 1));
+        if (batches.some((known) => known.baseOffset <= offset && offset <= known.lastOffset))
+          continue;
+        const batch = past.position(offset);
+        if (batch !== null) batches.push(batch);
+        yield;
+      }
+      batches.sort((a, b) => a.baseOffset - b.baseOffset);
+      return { batches, retained: past.retained() };
+    },
+  }),
+};
 
 function nearestBatch(past: Past, offset: number): BatchPosition {
   const batch = past.position(Math.max(Math.min(offset, past.offset), past.logStartOffset));
@@ -65,22 +96,6 @@ function* search(
     yield;
   }
   return low - 1;
-}
-
-export function* readTimeline(past: Past, read: ReadOf<"timeline">): Steps<ReadResult> {
-  const first = Math.max(read.fromOffset, past.logStartOffset);
-  const last = Math.min(read.toOffset ?? past.offset, past.offset);
-  const batches: BatchPosition[] = [];
-  for (const index of first <= last ? coarseToFine(read.samples) : []) {
-    if (past.bytesRead > MAX_SAMPLED_BYTES) break;
-    const offset = first + Math.round(((last - first) * index) / (read.samples - 1));
-    if (batches.some((known) => known.baseOffset <= offset && offset <= known.lastOffset)) continue;
-    const batch = past.position(offset);
-    if (batch !== null) batches.push(batch);
-    yield;
-  }
-  batches.sort((a, b) => a.baseOffset - b.baseOffset);
-  return { what: "timeline", batches, retained: past.retained() };
 }
 
 /** The numbers below `count`, in an order in which every prefix covers the whole range. */

@@ -1,31 +1,62 @@
 /** A change that the gateway sends as a Kafka request. The handlers that serve Kafka connections decide it. */
 
+import * as v from "valibot";
 import type { Steps } from "../../base/steps.ts";
+import { type InputOf, shortText } from "../../limits/call-input.ts";
 import { APIS, type Api, type RequestOf } from "../../protocol/apis.ts";
 import { withDefaults } from "../../protocol/codec.ts";
 import { BATCH_TOO_LARGE } from "../../state/model/decision.ts";
-import type { ApiReply, ApiRequest } from "../api/api.ts";
+import { PRECONDITION, WRITE_API, type WrittenReply } from "../api/api.ts";
+import { IDEMPOTENCY } from "../api/idempotency.ts";
 import type { Caller } from "../authorization/caller.ts";
 import type { HandlerParts } from "../kafka/handlers/handler.ts";
 import { KafkaApiRequest } from "../kafka/kafka-api-request.ts";
 import { isTooLarge } from "../kafka/request-size.ts";
+import { hasUnknownEnumValue } from "../kafka/unknown-enum-values.ts";
 import { replyToGateway } from "../quorum/responder.ts";
 import { withTokenHmac } from "../reads/delegation-tokens.ts";
 import type { Turn } from "../requests/request.ts";
-import { activeOf, gatewayResponder } from "./gateway-change.ts";
+import { CHANGE_SENDER, gatewayCall, type Send } from "./call-entry.ts";
+import { activeOf, type ChangeParts, gatewayResponder } from "./gateway-change.ts";
 import { replayStoredResponse } from "./idempotent-changes.ts";
 import { checkPrecondition } from "./precondition.ts";
 
-type Write = Extract<ApiRequest, { kind: "write" }>;
+const WRITE_INPUT = {
+  sender: CHANGE_SENDER,
+  api: WRITE_API,
+  /** The `RequestInit` of the API. */
+  body: v.unknown(),
+  /** The delegation token to renew or expire. The controller adds its HMAC to the body. */
+  delegationTokenId: v.optional(shortText),
+  precondition: v.optional(PRECONDITION),
+  idempotency: v.optional(IDEMPOTENCY),
+};
+type Write = InputOf<typeof WRITE_INPUT>;
+
+export const writeCalls = {
+  write: gatewayCall({
+    input: WRITE_INPUT,
+    checkRelayed(write) {
+      const body = normalized(APIS[write.api].request, write.body);
+      if (!hasUnknownEnumValue(write.api, body)) return { ...write, body };
+      throw new Error(`${write.api} has an UNKNOWN enum value`);
+    },
+    servedBy: "leader",
+    isChange: true,
+    provesToken: true,
+    execute: (parts: ChangeParts, write, reply: Send<WrittenReply>) =>
+      parts.dispatcher.submit(new WriteRequest(parts, write, reply)),
+  }),
+};
 
 /** Uses the newest version of its API. Adds what only HTTP has: idempotency keys, `If-Match`, and delegation tokens named by id. */
-export class WriteRequest extends KafkaApiRequest {
+class WriteRequest extends KafkaApiRequest {
   readonly #write: Write;
 
-  constructor(parts: HandlerParts, write: Write, reply: (reply: ApiReply) => void) {
+  constructor(parts: HandlerParts, write: Write, reply: Send<WrittenReply>) {
     const { api: name, idempotency } = write;
     const api: Api = APIS[name];
-    const responder = gatewayResponder(parts.replica, reply, (response, at) => {
+    const responder = gatewayResponder<WrittenReply>(parts.replica, reply, (response, at) => {
       return { kind: "written", api: name, body: normalized(api.response, response), ...at };
     });
     super(parts, {

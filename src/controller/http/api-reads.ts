@@ -3,24 +3,25 @@
  * and the log.
  */
 
+import * as v from "valibot";
 import { MessageTooLargeError } from "../../base/byte-writer.ts";
 import { ErrorCode, errorName } from "../../base/error-code.ts";
 import { isSteps, type Steps } from "../../base/steps.ts";
+import { flag, type InputOf, int8, shortText } from "../../limits/call-input.ts";
 import { type MemoryBudget, requestMemoryBytes } from "../../limits/memory-budget.ts";
 import { MemoryPool } from "../../limits/memory-pool.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
 import { exceedsSize } from "../../state/model/text-size.ts";
-import type { ApiReply, ApiRequest, Consistency, MetadataRead } from "../api/api.ts";
+import { type ApiFailure, CONSISTENCY, type Consistency, type ResultReply } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
-import type { ReadResult } from "../api/read-result.ts";
+import type { RequestIdentity } from "../api/request-identity.ts";
 import { AllowedNames } from "../authorization/allowed-names.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { tokenIdOf } from "../authorization/caller.ts";
 import type { Settings } from "../config/settings.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
 import { Past, UnreadableOffsetError } from "../history/past.ts";
-import { isPastRead, readPast } from "../history/read-past.ts";
 import type { ApachePeers } from "../quorum/apache-peers.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
 import type { QuorumParts } from "../quorum/quorum-description.ts";
@@ -28,23 +29,52 @@ import { describeQuorumForApi } from "../quorum/quorum-description.ts";
 import { MinIsrGauge } from "../reads/min-isr-gauge.ts";
 import { InvalidPositionError } from "../reads/page-position.ts";
 import { PlanCache } from "../reads/plan-cache.ts";
-import { readMetadata } from "../reads/read-metadata.ts";
-import { metricsDenial, permissionDenial, readDenial } from "../reads/read-permissions.ts";
+import { metricsDenial, permissionDenial } from "../reads/read-permissions.ts";
 import {
   hasOffset,
   type OffsetConsistency,
   type ViewAt,
   viewAtOffset,
 } from "../reads/view-at-offset.ts";
+import { SENDER, SENDER_OR_GATEWAY, type Send } from "./call-entry.ts";
 import { type LogReadParts, LogReads } from "./log-reads.ts";
 import { ownerOf, scheduleRead, timingOut } from "./read-scheduling.ts";
-import { isCacheable, ResultCache } from "./result-cache.ts";
+import {
+  METADATA_READ,
+  type MetadataRead,
+  type ReadResult,
+  readDenial,
+  readEntryOf,
+  readMetadata,
+} from "./read-table.ts";
+import { ResultCache } from "./result-cache.ts";
 import { stalledReply } from "./stalled-changes.ts";
 
-type Reply = (reply: ApiReply) => void;
-type Authenticate = Extract<ApiRequest, { kind: "authenticate" }>;
-type Metrics = Extract<ApiRequest, { kind: "metrics" }>;
-type Read = Extract<ApiRequest, { kind: "read" }>;
+export const READ_INPUT = {
+  sender: SENDER_OR_GATEWAY,
+  read: METADATA_READ,
+  consistency: v.optional(CONSISTENCY),
+  /** False for a read that shares its call with others: the controller then replies `behind` instead of waiting for an offset. */
+  waits: flag,
+  /** True for the check of readiness: the active controller replies `stalled` while it cannot commit changes. */
+  requiresProgress: flag,
+};
+
+export const AUTHENTICATE_INPUT = {
+  sender: SENDER,
+  right: v.nullable(v.object({ operation: int8, resourceType: int8, resourceName: shortText })),
+};
+
+export interface Authenticated extends OffsetAndEpoch {
+  readonly kind: "authenticated";
+  readonly principal: string;
+  /** Null while authentication is off. */
+  readonly tokenId: string | null;
+}
+
+type Read = InputOf<typeof READ_INPUT>;
+type ReadReply = ResultReply<ReadResult> | ApiFailure;
+type Reply = Send<ResultReply<ReadResult>>;
 
 /** A read that waits until this controller has its offset. */
 interface ParkedRead {
@@ -104,7 +134,11 @@ export class ApiReads {
     return leadership.isActive ? metadata.log.endOffset : metadata.committedEndOffset;
   }
 
-  authenticate({ sender, right }: Authenticate, nowMs: number, reply: Reply): void {
+  authenticate(
+    { sender, right }: InputOf<typeof AUTHENTICATE_INPUT>,
+    nowMs: number,
+    reply: Send<Authenticated>,
+  ): void {
     // The call may have waited. A former leader refuses every token, and a bridge does not try a refused one again.
     if (!this.isServing) {
       reply(notControllerReply(this.#parts.replica));
@@ -122,7 +156,7 @@ export class ApiReads {
       return;
     }
     const checkedEndOffset = this.#checkedEndOffset;
-    this.#readCommitted({ caller }, reply, (_, at) => {
+    this.#readCommitted<Authenticated>({ caller }, reply, (_, at) => {
       const isChecked = at.offset < checkedEndOffset;
       const current = isChecked ? caller : this.#parts.authentication.authenticate(sender, context);
       if (current instanceof ApiRefusal) return current.reply;
@@ -160,7 +194,7 @@ export class ApiReads {
     }
     const checkedEndOffset = this.#checkedEndOffset;
     // An offset that is not committed after the read barrier has not been written: `#readAtOffset` refuses it.
-    this.#readCommitted(authorized, reply, (view, at) => {
+    this.#readCommitted<ReadReply>(authorized, reply, (view, at) => {
       // The state may be newer than the one by which the permissions were checked, so a revocation in between must apply.
       const isChecked = at.offset < checkedEndOffset;
       const current = isChecked ? authorized : this.#authorizeAgain(request, nowMs);
@@ -199,7 +233,7 @@ export class ApiReads {
    * Only the active controller refuses a caller, because only it knows the newest tokens and ACLs. Another one replies
    * `behind`, and the gateway asks the active controller.
    */
-  #refuse({ reply }: ApiRefusal): ApiReply {
+  #refuse({ reply }: ApiRefusal): ApiFailure {
     const isFinal = this.#parts.leadership.isActive || reply.kind === "throttled";
     return isFinal ? reply : this.#behind();
   }
@@ -217,27 +251,27 @@ export class ApiReads {
   }
 
   /** The metrics of this controller, active or not. */
-  metrics({ sender }: Metrics, nowMs: number, collect: () => ApiReply): ApiReply {
+  metrics<T>(sender: RequestIdentity | null, nowMs: number, collect: () => T): T | ApiFailure {
     const caller = this.#parts.authentication.admit(sender, { request: "Read metrics", nowMs });
     const refusal = caller instanceof ApiRefusal ? caller : metricsDenial(caller);
     return refusal === null ? collect() : this.#refuse(refusal);
   }
 
-  #behind(): ApiReply {
+  #behind(): ApiFailure {
     const { committedEndOffset: endOffset, epoch } = this.#parts.metadata;
     return { kind: "behind", endOffset, epoch };
   }
 
   /** A linearizable read: `createReply` runs after a read barrier. `quorate follow` has none, and reads its copy. */
-  #readCommitted(
+  #readCommitted<T extends object>(
     { caller, read }: { readonly caller: Caller; readonly read?: MetadataRead },
-    reply: Reply,
-    createReply: (view: MetadataView, at: OffsetAndEpoch) => ApiReply | Steps<ApiReply>,
+    reply: Send<T>,
+    createReply: (view: MetadataView, at: OffsetAndEpoch) => T | ApiFailure | Steps<T | ApiFailure>,
   ): void {
     const { leadership, replica, metrics, metadata, following, apacheLeader } = this.#parts;
     const run = (view: MetadataView, at: OffsetAndEpoch) => {
       const created = createReply(view, at);
-      if (isSteps(created)) return replying(created, reply);
+      if (isSteps<T | ApiFailure>(created)) return replying(created, reply);
       reply(created);
       return undefined;
     };
@@ -249,7 +283,7 @@ export class ApiReads {
         return void reply(notControllerReply(replica));
       });
     if (leadership.active === null) {
-      const onEnd = (refusal: ApiReply | null) =>
+      const onEnd = (refusal: ApiFailure | null) =>
         refusal === null ? readCopy(replica.epoch) : reply(refusal);
       if (following !== null) readCopy(null);
       else apacheLeader.awaitCommitted({ describes: read?.what === "quorum", onEnd });
@@ -272,7 +306,7 @@ export class ApiReads {
     scheduleRead(this.#parts, authorized.caller, reply, run);
   }
 
-  *#readAtOffset(authorized: AuthorizedRead, consistency: OffsetConsistency): Steps<ApiReply> {
+  *#readAtOffset(authorized: AuthorizedRead, consistency: OffsetConsistency): Steps<ReadReply> {
     const view = viewAtOffset(this.#parts.metadata, consistency);
     return view instanceof ApiRefusal ? view.reply : yield* this.#readView(authorized, view);
   }
@@ -280,36 +314,35 @@ export class ApiReads {
   *#readView(
     { read, caller, nowMs }: AuthorizedRead,
     { view, offset, epoch }: ViewAt,
-  ): Steps<ApiReply> {
+  ): Steps<ReadReply> {
     const { settings, metadata, replica, leadership, budget, following } = this.#parts;
     const { apacheLeader, apachePeers } = this.#parts;
     const apacheLog = following ?? (apachePeers.wasMixed ? apacheLeader : null);
     const create = () => withinSizeLimit(steps());
     const steps = () =>
-      isPastRead(read)
-        ? readPast(new Past(metadata, budget, offset, apacheLog), read)
-        : readMetadata(read, view, {
-            clusterId: settings.document.clusterId,
-            leaderId: replica.leaderId,
-            kraftVersion: replica.kraftVersion,
-            authorizerEnabled: settings.config.authorizerEnabled,
-            tokenHmacs: settings.tokenHmacs,
-            nowMs,
-            timeMs: this.#parts.clock.timeMs(nowMs),
-            caller,
-            allowedNames: this.#allowedNames,
-            plans: this.#plans,
-            sessions: leadership.active?.scope.sessions,
-            counts() {
-              metadata.log.counter.onCommit(metadata.committedEndOffset);
-              return metadata.log.counter.countsAt(offset, () => metadata.committedView(), nowMs);
-            },
-            quorum: () =>
-              (following ?? apacheLeader).quorum() ?? describeQuorumForApi(this.#parts, nowMs),
-          });
+      readMetadata(read, view, {
+        past: () => new Past(metadata, budget, offset, apacheLog),
+        clusterId: settings.document.clusterId,
+        leaderId: replica.leaderId,
+        kraftVersion: replica.kraftVersion,
+        authorizerEnabled: settings.config.authorizerEnabled,
+        tokenHmacs: settings.tokenHmacs,
+        nowMs,
+        timeMs: this.#parts.clock.timeMs(nowMs),
+        caller,
+        allowedNames: this.#allowedNames,
+        plans: this.#plans,
+        sessions: leadership.active?.scope.sessions,
+        counts() {
+          metadata.log.counter.onCommit(metadata.committedEndOffset);
+          return metadata.log.counter.countsAt(offset, () => metadata.committedView(), nowMs);
+        },
+        quorum: () =>
+          (following ?? apacheLeader).quorum() ?? describeQuorumForApi(this.#parts, nowMs),
+      });
     try {
       // Only the newest state is cached: a read of an older one would evict it.
-      if (offset !== metadata.committedEndOffset - 1 || !isCacheable(read)) {
+      if (offset !== metadata.committedEndOffset - 1 || !readEntryOf(read).isCached) {
         return { kind: "result", result: yield* create(), offset, epoch };
       }
       const state = { offset, epoch: replica.epoch, caller };
@@ -360,7 +393,7 @@ export class ApiReads {
   }
 }
 
-function* replying(steps: Steps<ApiReply>, reply: Reply): Steps<void> {
+function* replying<T>(steps: Steps<T>, reply: (reply: T) => void): Steps<void> {
   reply(yield* steps);
 }
 

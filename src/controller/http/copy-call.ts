@@ -1,22 +1,45 @@
 /** Reads the snapshot and the log of one controller with their uncommitted records, for the recovery of a quorum without a leader. */
 
 import { WorkCost } from "../../base/work-budget.ts";
+import type { InputOf } from "../../limits/call-input.ts";
 import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import { readBatches } from "../../protocol/record-batch.ts";
 import { endOf } from "../../raft/storage/raft-log.ts";
-import type { ApiReply, ApiRequest } from "../api/api.ts";
+import type { ApiFailure } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
+import { COPY_RANGE, type CopyPart } from "../api/restore.ts";
 import { bootstrapEndpointsOf } from "../quorum/hosted-quorum.ts";
+import { ownerOfIdentity } from "../requests/request.ts";
+import { gatewayCall, SENDER, type Send } from "./call-entry.ts";
 import { denialWithoutLeader, type MemberParts } from "./member-state.ts";
 import type { SnapshotParts } from "./snapshot-calls.ts";
 
-type CopyRequest = Extract<ApiRequest, { kind: "copy" }>;
+const COPY_INPUT = { sender: SENDER, range: COPY_RANGE };
+
+type CopyRequest = InputOf<typeof COPY_INPUT>;
+type CopyReply = { readonly kind: "copy" } & CopyPart;
 type CopyParts = MemberParts & SnapshotParts;
 
 const PART_BYTES = 512 * 1024;
 
+export const copyCalls = {
+  copy: gatewayCall({
+    input: COPY_INPUT,
+    servedBy: "member",
+    hasLargeReply: true,
+    execute(parts: CopyParts, request, reply: Send<CopyReply>) {
+      const run = (nowMs: number) => void reply(executeCopyCall(parts, request, nowMs));
+      parts.scheduler.schedule({ lane: "read", owner: ownerOfIdentity(request.sender), run });
+    },
+  }),
+};
+
 /** Checks the permission again for each part, by a state that may be outdated; see SECURITY.md. */
-export function executeCopyCall(parts: CopyParts, request: CopyRequest, nowMs: number): ApiReply {
+function executeCopyCall(
+  parts: CopyParts,
+  request: CopyRequest,
+  nowMs: number,
+): CopyReply | ApiFailure {
   const { authentication, replica, metadata, storageTasks, settings } = parts;
   const { log } = metadata;
   // Its log may lack records that it has acknowledged.

@@ -16,7 +16,7 @@ import {
 import type { StoredResponse } from "../../state/model/metadata-view.ts";
 import type { ActiveController } from "../active/active-controller.ts";
 import type { ResponseRecords } from "../active/commit-pipeline.ts";
-import type { ApiReply, WriteApi } from "../api/api.ts";
+import type { ApiFailure, WriteApi } from "../api/api.ts";
 import { GATEWAY_RETENTION_MS, type Idempotency, MAX_RETENTION_MS } from "../api/idempotency.ts";
 import { isSuccess } from "../api/response-errors.ts";
 import type { Caller } from "../authorization/caller.ts";
@@ -38,7 +38,7 @@ interface IdempotentWrite extends Turn {
 }
 
 const KEY = /^[\x21-\x7e]{1,255}$/;
-const KEY_REUSED: ApiReply = {
+const KEY_REUSED: ApiFailure = {
   kind: "key-reused",
   message: "The Idempotency-Key was already used for another request.",
 };
@@ -170,7 +170,7 @@ function totalLimitReached(
   return `The limit on stored responses is reached: ${limit}. Retry when some have expired.`;
 }
 
-function throttled(message: string): ApiReply {
+function throttled(message: string): ApiFailure {
   return { kind: "refused", error: "THROTTLING_QUOTA_EXCEEDED", message };
 }
 

@@ -4,7 +4,7 @@ import type { WorkBudget } from "../../base/work-budget.ts";
 import type { MemoryPool } from "../../limits/memory-pool.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { Leadership } from "../active/leadership.ts";
-import type { ApiReply, ApiRequest } from "../api/api.ts";
+import type { ApiFailure } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { ApiAuthentication } from "../authorization/api-authentication.ts";
 import type { Caller } from "../authorization/caller.ts";
@@ -12,15 +12,15 @@ import type { ApacheLeader } from "../following/apache-leader.ts";
 import type { Following } from "../following/following.ts";
 import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
-import { CommittedLog } from "../reads/read-log.ts";
+import { CommittedLog, type LogRead, type LogReply } from "../reads/read-log.ts";
 import { logDenial } from "../reads/read-permissions.ts";
 import type { ControllerMetrics } from "../reporting/controller-metrics.ts";
 import type { Scheduler } from "../scheduling/scheduler.ts";
+import type { Send } from "./call-entry.ts";
 import { ParkedLogReads } from "./parked-log-reads.ts";
 import { scheduleRead } from "./read-scheduling.ts";
 
-type Reply = (reply: ApiReply) => void;
-type Log = Extract<ApiRequest, { kind: "log" }>;
+type Reply = Send<LogReply>;
 
 /** The name of the request in the log. */
 const READ_LOG = "Read log";
@@ -63,7 +63,7 @@ export class LogReads {
     return leadership.isActive ? replica.highWatermark : metadata.committedEndOffset;
   }
 
-  read(request: Log, nowMs: number, reply: Reply): void {
+  read(request: LogRead, nowMs: number, reply: Reply): void {
     if (!this.#isServing) {
       reply(notControllerReply(this.#parts.replica));
       return;
@@ -106,12 +106,12 @@ export class LogReads {
     }
   }
 
-  #schedule({ request, caller, reply }: { request: Log; caller: Caller; reply: Reply }): void {
+  #schedule({ request, caller, reply }: { request: LogRead; caller: Caller; reply: Reply }): void {
     const run = (startedMs: number) => void reply(this.#readLog(request, startedMs));
     scheduleRead(this.#parts, caller, reply, run);
   }
 
-  #readLog(request: Log, nowMs: number): ApiReply {
+  #readLog(request: LogRead, nowMs: number): LogReply | ApiFailure {
     if (!this.#isServing) return notControllerReply(this.#parts.replica);
     // Authorized again, because the token or the permission may have been revoked in the meantime.
     const context = { request: READ_LOG, nowMs };
@@ -132,6 +132,6 @@ export class LogReads {
   }
 }
 
-function authorizeLog({ form }: Log, caller: Caller | ApiRefusal): Caller | ApiRefusal {
+function authorizeLog({ form }: LogRead, caller: Caller | ApiRefusal): Caller | ApiRefusal {
   return caller instanceof ApiRefusal ? caller : (logDenial(form, caller) ?? caller);
 }

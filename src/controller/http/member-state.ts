@@ -3,26 +3,59 @@
  * authorized by a state that may be outdated; see SECURITY.md.
  */
 
+import * as v from "valibot";
 import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { allows, decidingRule } from "../../state/acls/standard-authorizer.ts";
-import type { ApiReply } from "../api/api.ts";
+import type { ApiFailure } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
+import type { MemberState } from "../api/controller-facts.ts";
+import { PROBE_REQUEST } from "../api/probe.ts";
+import type { ApiAuthentication } from "../authorization/api-authentication.ts";
 import { onCluster } from "../authorization/authorization.ts";
 import { isBrokerPrincipal } from "../authorization/broker-principal.ts";
 import type { Caller } from "../authorization/caller.ts";
 import type { Settings } from "../config/settings.ts";
 import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import { permissionDenial } from "../reads/read-permissions.ts";
+import type { Scheduler } from "../scheduling/scheduler.ts";
+import { gatewayCall, SENDER, type Send } from "./call-entry.ts";
 
 export interface MemberParts {
   readonly settings: Settings;
   readonly replica: Replica;
   readonly metadata: LocalMetadata;
+  readonly scheduler: Scheduler;
+  readonly authentication: ApiAuthentication;
 }
 
+interface MemberReply {
+  readonly kind: "member";
+  readonly state: MemberState;
+  readonly voterIds: readonly number[];
+  /** True while the state is incomplete, so that it cannot authorize anybody. */
+  readonly isRebuilding: boolean;
+  /** Null when this controller authorizes the sender. */
+  readonly refusal: ApiFailure | null;
+}
+
+export const memberCalls = {
+  /** The host serves `probe`. */
+  member: gatewayCall({
+    input: { sender: SENDER, probe: v.optional(PROBE_REQUEST) },
+    servedBy: "member",
+    reportsFaults: true,
+    execute(parts: MemberParts, { sender }, reply: Send<MemberReply>) {
+      parts.scheduler.whenApplied((nowMs) => {
+        const context = { request: "Read members", nowMs, allowsStaleState: true };
+        reply(memberState(parts, parts.authentication.admit(sender, context)));
+      });
+    },
+  }),
+};
+
 /** The reply has the state also for a refused caller: the gateway follows the controller with the newest log. */
-export function memberState(parts: MemberParts, caller: Caller | ApiRefusal): ApiReply {
+function memberState(parts: MemberParts, caller: Caller | ApiRefusal): MemberReply {
   const { replica, metadata } = parts;
   const { role, leaderId, epoch, votedId, withholdReason } = replica;
   const { controllerId, document } = parts.settings;

@@ -2,14 +2,15 @@
 
 import { requestMemoryBytes } from "../../limits/memory-budget.ts";
 import type { MemoryPool } from "../../limits/memory-pool.ts";
-import type { ApiReply, ApiRequest } from "../api/api.ts";
 import type { Caller } from "../authorization/caller.ts";
+import type { LogRead, LogReply } from "../reads/read-log.ts";
+import type { Send } from "./call-entry.ts";
 
 interface ParkedLogRead {
-  readonly request: Extract<ApiRequest, { kind: "log" }>;
+  readonly request: LogRead;
   readonly caller: Caller;
   readonly deadlineMs: number;
-  readonly reply: (reply: ApiReply) => void;
+  readonly reply: Send<LogReply>;
 }
 
 interface Entry {

@@ -1,12 +1,12 @@
 /** Queues the reads of the gateway, so that the reads of one principal cannot hold up those of others. */
 
-import type { ApiReply } from "../api/api.ts";
+import type { ApiFailure } from "../api/api.ts";
 import type { Caller } from "../authorization/caller.ts";
 import type { ControllerMetrics } from "../reporting/controller-metrics.ts";
 import type { Scheduler } from "../scheduling/scheduler.ts";
 import type { Task } from "../scheduling/task-queue.ts";
 
-type Reply = (reply: ApiReply) => void;
+type Reply = (reply: ApiFailure) => void;
 
 const OVERLOADED = "The read has waited too long behind other reads of its principal.";
 

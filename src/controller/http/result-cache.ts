@@ -5,19 +5,10 @@
 
 import { BoundedCache } from "../../base/bounded-cache.ts";
 import type { Steps } from "../../base/steps.ts";
-import type { MetadataRead } from "../api/api.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
-import type { ReadResult } from "../api/read-result.ts";
 import type { ResultJson } from "../api/result-json.ts";
 import type { Caller } from "../authorization/caller.ts";
-
-/** Reads whose result depends on the committed state and the permissions of the caller, and on nothing else. */
-const CACHEABLE: ReadonlySet<MetadataRead["what"]> = new Set([
-  "broker",
-  "brokers",
-  "topic",
-  "topics",
-]);
+import type { MetadataRead, ReadResult } from "./read-table.ts";
 
 /** Of all results together: some 30,000 topics, or 10,000 partitions. */
 const MAX_CHARACTERS = 4_000_000;
@@ -36,10 +27,6 @@ interface CachedResult {
  */
 interface ReadState extends OffsetAndEpoch {
   readonly caller: Pick<Caller, "principal" | "host" | "kind" | "mayRequestTokens">;
-}
-
-export function isCacheable({ what }: MetadataRead): boolean {
-  return CACHEABLE.has(what);
 }
 
 export class ResultCache {

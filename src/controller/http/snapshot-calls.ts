@@ -2,19 +2,29 @@
 
 import type { WorkBudget } from "../../base/work-budget.ts";
 import { WorkCost } from "../../base/work-budget.ts";
+import type { InputOf } from "../../limits/call-input.ts";
 import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import type { Replica } from "../../raft/replica.ts";
+import type { Snapshot } from "../../raft/storage/snapshot-store.ts";
 import type { Leadership } from "../active/leadership.ts";
-import type { ApiReply, ApiRequest } from "../api/api.ts";
+import type { ApiFailure } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
-import { type SnapshotAction, snapshotName } from "../api/snapshots.ts";
+import {
+  SNAPSHOT_ACTION,
+  type SnapshotAction,
+  type StorageFacts,
+  snapshotName,
+} from "../api/snapshots.ts";
 import type { ApiAuthentication } from "../authorization/api-authentication.ts";
 import { onCluster } from "../authorization/authorization.ts";
 import type { ApacheLeader } from "../following/apache-leader.ts";
 import type { Following } from "../following/following.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
 import { permissionDenial } from "../reads/read-permissions.ts";
+import { ownerOfIdentity } from "../requests/request.ts";
+import type { Scheduler } from "../scheduling/scheduler.ts";
 import type { StorageTasks } from "../storage/storage-tasks.ts";
+import { gatewayCall, SENDER_OR_GATEWAY, type Send } from "./call-entry.ts";
 
 /** A snapshot contains secrets, as the raw log does. */
 const OPERATIONS = {
@@ -26,6 +36,7 @@ const OPERATIONS = {
 const PART_BYTES = 512 * 1024;
 
 export interface SnapshotParts {
+  readonly scheduler: Scheduler;
   readonly replica: Replica;
   readonly leadership: Leadership;
   readonly authentication: ApiAuthentication;
@@ -35,12 +46,30 @@ export interface SnapshotParts {
   readonly apacheLeader: ApacheLeader;
 }
 
+type SnapshotReply =
+  | { readonly kind: "snapshots"; readonly storage: StorageFacts }
+  | { readonly kind: "snapshot-part"; readonly snapshot: Snapshot; readonly bytes: Uint8Array };
+
+const SNAPSHOT_INPUT = { sender: SENDER_OR_GATEWAY, action: SNAPSHOT_ACTION };
+
+export const snapshotCalls = {
+  snapshot: gatewayCall({
+    input: SNAPSHOT_INPUT,
+    servedBy: "reader",
+    hasLargeReply: true,
+    execute(parts: SnapshotParts, request, reply: Send<SnapshotReply>) {
+      const run = (nowMs: number) => void reply(executeSnapshotCall(parts, request, nowMs));
+      parts.scheduler.schedule({ lane: "read", owner: ownerOfIdentity(request.sender), run });
+    },
+  }),
+};
+
 /** Checks the permission again for each call. The gateway has already counted the HTTP request against the request rate. */
-export function executeSnapshotCall(
+function executeSnapshotCall(
   parts: SnapshotParts,
-  { sender, action }: Extract<ApiRequest, { kind: "snapshot" }>,
+  { sender, action }: InputOf<typeof SNAPSHOT_INPUT>,
   nowMs: number,
-): ApiReply {
+): SnapshotReply | ApiFailure {
   const { leadership, replica, authentication, storageTasks } = parts;
   const isServing = leadership.isActive || parts.following !== null || parts.apacheLeader.isServing;
   if (!isServing) return notControllerReply(replica);
@@ -62,7 +91,7 @@ function readPart(
   { storageTasks, budget }: SnapshotParts,
   { id, position }: Extract<SnapshotAction, { what: "read" }>,
   nowMs: number,
-): ApiReply {
+): SnapshotReply | ApiFailure {
   const { snapshots } = storageTasks;
   const snapshot = snapshots.find(id);
   if (snapshot === null) {

@@ -1,7 +1,7 @@
 /** Finds out, without a write, whether the active controller makes progress with changes. */
 
 import type { Replica } from "../../raft/replica.ts";
-import type { ApiReply } from "../api/api.ts";
+import type { ApiFailure } from "../api/api.ts";
 import type { Scheduler } from "../scheduling/scheduler.ts";
 
 /** The gateway asks again for 1.5 s, so a slow majority still counts as ready if it commits every 2.5 s. */
@@ -15,7 +15,7 @@ interface StallParts {
 }
 
 /** Null while changes make progress. Both times begin again with each step, so load alone never reaches them. */
-export function stalledReply({ replica, scheduler }: StallParts, nowMs: number): ApiReply | null {
+export function stalledReply({ replica, scheduler }: StallParts, nowMs: number): ApiFailure | null {
   if (nowMs - (replica.uncommittedSinceMs ?? nowMs) > MAX_UNCOMMITTED_MS) {
     return { kind: "stalled", reason: "no majority stores the records of the active controller" };
   }

@@ -1,27 +1,52 @@
 /** Starts a verification of all voters for the gateway, and reports its progress. */
 
+import * as v from "valibot";
+import type { InputOf } from "../../limits/call-input.ts";
 import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import type { Replica } from "../../raft/replica.ts";
-import type { ApiReply, ApiRequest } from "../api/api.ts";
+import type { ApiFailure } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
+import type { VerificationReport } from "../api/verification.ts";
 import type { ApiAuthentication } from "../authorization/api-authentication.ts";
 import { onCluster } from "../authorization/authorization.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
 import { permissionDenial } from "../reads/read-permissions.ts";
+import type { Scheduler } from "../scheduling/scheduler.ts";
 import type { Verification } from "../verification/verification.ts";
+import { gatewayCall, SENDER, type Send } from "./call-entry.ts";
 
-export interface VerifyParts {
+interface VerifyParts {
+  readonly scheduler: Scheduler;
   readonly replica: Replica;
   readonly authentication: ApiAuthentication;
   readonly verification: Verification;
 }
 
+interface VerifyReply {
+  readonly kind: "verification";
+  /** Null if the active controller has not begun a verification since its election. */
+  readonly report: VerificationReport | null;
+}
+
+const VERIFY_INPUT = { sender: SENDER, starts: v.boolean() };
+
+export const verifyCalls = {
+  /** Reports the last verification of all voters. With `starts` it begins one, unless one is running. */
+  verify: gatewayCall({
+    input: VERIFY_INPUT,
+    servedBy: "leader",
+    execute(parts: VerifyParts, request, reply: Send<VerifyReply>) {
+      parts.scheduler.whenApplied((nowMs) => reply(executeVerifyCall(parts, request, nowMs)));
+    },
+  }),
+};
+
 /** The report needs ALTER as well: two digests would allow guessing a secret that was changed between them. */
-export function executeVerifyCall(
+function executeVerifyCall(
   { replica, authentication, verification: { comparisons } }: VerifyParts,
-  { sender, starts }: Extract<ApiRequest, { kind: "verify" }>,
+  { sender, starts }: InputOf<typeof VERIFY_INPUT>,
   nowMs: number,
-): ApiReply {
+): VerifyReply | ApiFailure {
   if (!comparisons.canStart) return notControllerReply(replica);
   const caller = authentication.authenticate(sender, { request: "Verify", nowMs });
   const refusal =

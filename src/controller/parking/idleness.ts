@@ -1,8 +1,8 @@
 /** Decides whether a running controller has nothing left to do, and describes it for the time in which it is parked. */
 
-import type { ApiRequest } from "../api/api.ts";
 import { PARKED, type ParkedState } from "../api/parked.ts";
 import { GATEWAY } from "../authorization/callers.ts";
+import type { ApiRequest } from "../call-table.ts";
 import type { ControllerParts } from "../controller-parts.ts";
 import type { NodeEvent } from "../node-event.ts";
 import { voterEndpoints } from "../quorum/quorum-description.ts";
@@ -87,6 +87,6 @@ export function parkedStateOf({ settings, replica, log, metadata }: ControllerPa
       isVoter: replica.isVoter,
       isCaughtUp: true,
     },
-    cluster: readCluster(metadata.view(), context),
+    cluster: { what: "cluster", ...readCluster(metadata.view(), context) },
   };
 }

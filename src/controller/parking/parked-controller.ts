@@ -3,9 +3,10 @@
 import { DamageError } from "../../base/damage-error.ts";
 import { Snapshots } from "../../raft/storage/snapshots.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
-import type { ApiReply, ApiRequest } from "../api/api.ts";
+import type { ParkedReply } from "../api/api.ts";
 import type { ParkedState } from "../api/parked.ts";
 import { tokenRefusal } from "../authorization/api-authentication.ts";
+import type { ApiReply, ApiRequest } from "../call-table.ts";
 import { ApplyingLog } from "../metadata/applying-log.ts";
 import type { NodeStores } from "../node-stores.ts";
 import { isActivity } from "./activity.ts";
@@ -40,7 +41,7 @@ export class ParkedController {
   }
 
   /** Apart from `status`, only three calls leave a controller parked: metrics, an invalid token, and the gateway's read of the cluster. */
-  #proposedReply(request: ApiRequest): ApiReply {
+  #proposedReply(request: ApiRequest): ParkedReply {
     const { status, cluster } = this.#options.state;
     const { epoch, logEndOffset: endOffset } = status;
     if (request.kind === "metrics") return { kind: "behind", endOffset, epoch };

@@ -2,7 +2,7 @@
 
 import { present } from "../../base/assert.ts";
 import type { SendOrder } from "../../raft/raft-outbox.ts";
-import type { ApiReply } from "../api/api.ts";
+import type { ApiFailure, WrittenReply } from "../api/api.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 
 /** The state as of which a response is valid. */
@@ -26,10 +26,10 @@ export interface Responder {
    */
   refuse(error: number, message: string, nothingWritten?: boolean): void;
   /** Only for changes of the gateway: sends a reply that Kafka's protocol does not have, instead of a response. */
-  readonly reply?: ((reply: ApiReply) => void) | undefined;
+  readonly reply?: ((reply: ApiFailure | WrittenReply) => void) | undefined;
 }
 
 /** Calls `reply`. Asserts that the request has come from the gateway. */
-export function replyToGateway(responder: Responder, reply: ApiReply): void {
+export function replyToGateway(responder: Responder, reply: ApiFailure | WrittenReply): void {
   present(responder.reply, "Cannot reply: the request has not come from the gateway")(reply);
 }

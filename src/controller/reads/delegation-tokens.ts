@@ -3,20 +3,19 @@
  * controllers calculate the HMAC from the id and their secret key for callers that may see it; it is never stored.
  */
 
-import type { Steps } from "../../base/steps.ts";
+import * as v from "valibot";
+import { shortText } from "../../limits/call-input.ts";
 import type { ResponseOf } from "../../protocol/apis.ts";
 import { mayDescribeToken } from "../../state/credentials/describe-delegation-tokens.ts";
 import type { TokenHmacs } from "../../state/credentials/token-hmacs.ts";
 import type { DelegationTokenState, MetadataView } from "../../state/model/metadata-view.ts";
-import type { ApiRequest, MetadataRead, WriteApi } from "../api/api.ts";
-import type {
-  DelegationTokenFacts,
-  ListedDelegationToken,
-  ReadResult,
-} from "../api/read-result.ts";
+import { PAGE, type WriteApi } from "../api/api.ts";
+import type { DelegationTokenFacts, ListedDelegationToken } from "../api/read-result.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { PositionReader } from "./page-position.ts";
 import { takeVisiblePage } from "./paging.ts";
+import { metadataRead } from "./read-entry.ts";
+import { filtered } from "./read-permissions.ts";
 
 /** Bounds the cost of a page: the list needs no permission, and each principal can create many tokens. */
 const MAX_EXAMINED = 1000;
@@ -28,37 +27,39 @@ interface ReadOptions {
   readonly caller: Caller;
 }
 
-/** In id order, with expired tokens that are not removed yet. */
-export function* readDelegationTokens(
-  view: MetadataView,
-  { owner, page }: Extract<MetadataRead, { what: "delegation-tokens" }>,
-  { tokenHmacs, caller }: ReadOptions,
-): Steps<ReadResult> {
-  const what = "delegation-tokens";
-  if (tokenHmacs === null) return { what, disabled: true, tokens: [], shown: null, next: null };
-  const afterId = page.after === null ? undefined : new PositionReader(page.after).text();
-  const { items, shown, next } = yield* takeVisiblePage(view.delegationTokens(afterId), {
-    limit: page.limit,
-    maxExamined: MAX_EXAMINED,
-    positionOf: ({ tokenId }) => [tokenId],
-    matches: (token) => owner === null || token.owner === owner,
-    isVisible: (token) => isVisibleTo(caller, token),
-  });
-  const tokens = items.map((token) => factsOf(token, tokenHmacs));
-  return { what, disabled: false, tokens, shown, next };
-}
-
-export function readDelegationToken(
-  view: MetadataView,
-  tokenId: string,
-  { tokenHmacs, caller }: ReadOptions,
-): ReadResult {
-  const what = "delegation-token";
-  if (tokenHmacs === null) return { what, disabled: true, token: null };
-  const token = view.delegationToken(tokenId);
-  const isShown = token !== null && isVisibleTo(caller, token);
-  return { what, disabled: false, token: isShown ? factsOf(token, tokenHmacs) : null };
-}
+export const delegationTokenReads = {
+  /** The tokens that the caller may see, in id order, with expired ones that are not removed yet. A null `owner` matches all. */
+  "delegation-tokens": metadataRead({
+    input: { owner: v.nullable(shortText), page: PAGE },
+    permission: filtered,
+    revealsSecrets: true,
+    *run(view, { owner, page }, { tokenHmacs, caller }) {
+      if (tokenHmacs === null) return { disabled: true, tokens: [], shown: null, next: null };
+      const afterId = page.after === null ? undefined : new PositionReader(page.after).text();
+      const { items, shown, next } = yield* takeVisiblePage(view.delegationTokens(afterId), {
+        limit: page.limit,
+        maxExamined: MAX_EXAMINED,
+        positionOf: ({ tokenId }) => [tokenId],
+        matches: (token) => owner === null || token.owner === owner,
+        isVisible: (token) => isVisibleTo(caller, token),
+      });
+      const tokens = items.map((token) => factsOf(token, tokenHmacs));
+      return { disabled: false, tokens, shown, next };
+    },
+  }),
+  /** `token` is null when it does not exist or the caller may not see it. */
+  "delegation-token": metadataRead({
+    input: { tokenId: shortText },
+    permission: filtered,
+    revealsSecrets: true,
+    run(view, { tokenId }, { tokenHmacs, caller }) {
+      if (tokenHmacs === null) return { disabled: true, token: null };
+      const token = view.delegationToken(tokenId);
+      const isShown = token !== null && isVisibleTo(caller, token);
+      return { disabled: false, token: isShown ? factsOf(token, tokenHmacs) : null };
+    },
+  }),
+};
 
 export function listedToken(token: DelegationTokenState): ListedDelegationToken {
   return {
@@ -90,7 +91,10 @@ function isVisibleTo(caller: Caller, token: DelegationTokenState): boolean {
  */
 export function withTokenHmac(
   view: MetadataView,
-  { body, delegationTokenId }: Extract<ApiRequest, { kind: "write" }>,
+  {
+    body,
+    delegationTokenId,
+  }: { readonly body: unknown; readonly delegationTokenId?: string | undefined },
   { tokenHmacs, caller }: ReadOptions,
 ): unknown {
   if (delegationTokenId === undefined) return body;

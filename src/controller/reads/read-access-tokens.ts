@@ -1,32 +1,39 @@
 /** Reads access tokens, without their secret hashes. */
 
-import type { Steps } from "../../base/steps.ts";
+import { shortText } from "../../limits/call-input.ts";
 import { isPreviousSecretValid } from "../../state/credentials/access-token.ts";
-import type { AccessTokenState, MetadataView } from "../../state/model/metadata-view.ts";
+import type { AccessTokenState } from "../../state/model/metadata-view.ts";
 import type { AccessTokenFacts } from "../api/access-tokens.ts";
-import type { Page } from "../api/api.ts";
-import type { ReadResult } from "../api/read-result.ts";
+import { PAGE } from "../api/api.ts";
+import { tokenIdOf } from "../authorization/caller.ts";
 import { PositionReader } from "./page-position.ts";
 import { takePage } from "./paging.ts";
+import { metadataRead } from "./read-entry.ts";
+import { describeCluster } from "./read-permissions.ts";
 
-/** In id order, with expired tokens that are not removed yet. */
-export function* readAccessTokens(
-  view: MetadataView,
-  { after, limit }: Page,
-  nowMs: number,
-): Steps<ReadResult> {
-  const afterId = after === null ? undefined : new PositionReader(after).text();
-  const { items, next } = yield* takePage(view.accessTokens(afterId), {
-    limit,
-    positionOf: ({ tokenId }) => [tokenId],
-  });
-  return { what: "access-tokens", tokens: items.map((token) => tokenFacts(token, nowMs)), next };
-}
-
-export function readAccessToken(view: MetadataView, tokenId: string, nowMs: number): ReadResult {
-  const token = view.accessToken(tokenId);
-  return { what: "access-token", token: token === null ? null : tokenFacts(token, nowMs) };
-}
+export const accessTokenReads = {
+  /** In id order, with expired tokens that are not removed yet. */
+  "access-tokens": metadataRead({
+    input: { page: PAGE },
+    permission: describeCluster,
+    *run(view, { page: { after, limit } }, { timeMs }) {
+      const afterId = after === null ? undefined : new PositionReader(after).text();
+      const { items, next } = yield* takePage(view.accessTokens(afterId), {
+        limit,
+        positionOf: ({ tokenId }) => [tokenId],
+      });
+      return { tokens: items.map((token) => tokenFacts(token, timeMs)), next };
+    },
+  }),
+  "access-token": metadataRead({
+    input: { tokenId: shortText },
+    permission: ({ tokenId }, caller) => (tokenId === tokenIdOf(caller) ? null : describeCluster()),
+    run(view, { tokenId }, { timeMs }) {
+      const token = view.accessToken(tokenId);
+      return { token: token === null ? null : tokenFacts(token, timeMs) };
+    },
+  }),
+};
 
 export function tokenFacts(token: AccessTokenState, nowMs: number): AccessTokenFacts {
   const { tokenId, principal, description, createdTimestampMs, expirationTimestampMs } = token;

@@ -1,6 +1,8 @@
 /** Reads configs: for brokers the dynamic ones that the metadata contains, for other resources the effective values. */
 
+import * as v from "valibot";
 import { countSteps, type Steps } from "../../base/steps.ts";
+import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import {
   describeDynamicBrokerConfigs,
   describeSharedBrokerConfigs,
@@ -17,16 +19,96 @@ import {
   type MetadataView,
 } from "../../state/model/metadata-view.ts";
 import { MAX_PAGE_SIZE, measuring } from "../../state/model/text-size.ts";
-import type { ConfigResourceRef, MetadataRead, Page } from "../api/api.ts";
-import type { ReadResult } from "../api/read-result.ts";
+import { CONFIG_RESOURCE, type ConfigResourceRef, PAGE } from "../api/api.ts";
 import { etagOf } from "./etag.ts";
 import { PositionReader, positionText, settingPosition } from "./page-position.ts";
 import { takePage } from "./paging.ts";
-import { type TopicVisibility, visibleTopics } from "./visible-topics.ts";
+import { metadataRead, topicVisibility } from "./read-entry.ts";
+import { describeClusterConfigs, filtered, onConfigs } from "./read-permissions.ts";
+import { visibleTopics } from "./visible-topics.ts";
 
 const { DYNAMIC_TOPIC_CONFIG } = ConfigSource;
 /** The JSON of a config, apart from its texts. */
 const SIZE_PER_CONFIG = 200;
+
+export const configReads = {
+  configs: metadataRead({
+    input: { resource: CONFIG_RESOURCE },
+    permission: ({ resource }) => onConfigs(resource),
+    *run(view, { resource }) {
+      const configs = configsOf(view, resource);
+      if (configs !== null)
+        yield* measuringValues(view, RESOURCE_TYPES[resource.type], resource.name);
+      return {
+        found: configs !== null,
+        configs: configs ?? [],
+        etag: etagOfConfigs(view, resource, configs),
+      };
+    },
+  }),
+  "all-topic-configs": metadataRead({
+    input: { page: PAGE },
+    permission: filtered,
+    *run(view, { page }, context) {
+      const visibility = yield* topicVisibility(context, AclOperation.DESCRIBE_CONFIGS);
+      const { items, shown, next } = yield* visibleTopics(view, page, visibility);
+      const topics: { name: string; configs: readonly DescribedConfig[] }[] = [];
+      let size = 0;
+      for (const { name } of items) {
+        const configs = byName(describeTopicConfigs(view, name));
+        topics.push({ name, configs });
+        size += yield* measuringValues(view, ConfigResource.TOPIC, name);
+        for (const { synonyms } of configs) {
+          size += yield* measuring(
+            synonyms.filter(({ source }) => source !== DYNAMIC_TOPIC_CONFIG),
+          );
+        }
+        yield* countSteps(configs.length);
+        if (size >= MAX_PAGE_SIZE && topics.length < items.length) {
+          const position = positionText([name]);
+          return { topics, shown: position, next: position };
+        }
+      }
+      return { topics, shown, next };
+    },
+  }),
+  /** A page ends early once it has many configs: each broker repeats the defaults of all. */
+  "all-broker-configs": metadataRead({
+    input: { page: PAGE },
+    permission: describeClusterConfigs,
+    *run(view, { page }) {
+      const after = page.after === null ? -1 : new PositionReader(page.after).number();
+      const ids = view.brokers().map(({ brokerId }) => brokerId);
+      const brokers: { brokerId: number; configs: readonly DescribedConfig[] }[] = [];
+      let size = 0;
+      for (const brokerId of ids.filter((id) => id > after).sort((a, b) => a - b)) {
+        const last = brokers.at(-1);
+        if (last !== undefined && (brokers.length >= page.limit || size >= MAX_PAGE_SIZE))
+          return { brokers, next: positionText([last.brokerId]) };
+        const configs = describeDynamicBrokerConfigs(view, brokerId);
+        brokers.push({ brokerId, configs });
+        size += configs.length * SIZE_PER_CONFIG + (yield* measuring(configs));
+        yield* countSteps(configs.length);
+      }
+      return { brokers, next: null };
+    },
+  }),
+  /** The names of all resources of a type that have configs, in name order (KIP-1142). */
+  "config-resources": metadataRead({
+    input: { type: v.picklist(["group", "client-metrics"]), page: PAGE },
+    permission: describeClusterConfigs,
+    *run(view, { type, page }) {
+      const { items, next } = yield* takePage(
+        firstSettings(view, RESOURCE_TYPES[type], page.after),
+        {
+          limit: page.limit,
+          positionOf: ({ resourceName, name }: ConfigSetting) => [resourceName, name],
+        },
+      );
+      return { names: items.map(({ resourceName }) => resourceName), next };
+    },
+  }),
+};
 
 /** In name order; null when the topic, broker or controller does not exist. */
 export function configsOf(
@@ -52,17 +134,6 @@ function configsOfBroker(view: MetadataView, name: string): readonly DescribedCo
   const isKnown =
     view.broker(id) !== null || view.controllers().some(({ controllerId }) => controllerId === id);
   return isKnown ? describeDynamicBrokerConfigs(view, id) : null;
-}
-
-export function* readConfigs(view: MetadataView, resource: ConfigResourceRef): Steps<ReadResult> {
-  const configs = configsOf(view, resource);
-  if (configs !== null) yield* measuringValues(view, RESOURCE_TYPES[resource.type], resource.name);
-  return {
-    what: "configs",
-    found: configs !== null,
-    configs: configs ?? [],
-    etag: etagOfConfigs(view, resource, configs),
-  };
 }
 
 /**
@@ -92,48 +163,6 @@ function* measuringValues(
   return 2 * (yield* measuring([...view.configs(type, name).values()]));
 }
 
-export function* readAllTopicConfigs(
-  view: MetadataView,
-  page: Page,
-  visibility: TopicVisibility,
-): Steps<ReadResult> {
-  const { items, shown, next } = yield* visibleTopics(view, page, visibility);
-  const topics: Extract<ReadResult, { what: "all-topic-configs" }>["topics"][number][] = [];
-  let size = 0;
-  for (const { name } of items) {
-    const configs = byName(describeTopicConfigs(view, name));
-    topics.push({ name, configs });
-    size += yield* measuringValues(view, ConfigResource.TOPIC, name);
-    for (const { synonyms } of configs) {
-      size += yield* measuring(synonyms.filter(({ source }) => source !== DYNAMIC_TOPIC_CONFIG));
-    }
-    yield* countSteps(configs.length);
-    if (size >= MAX_PAGE_SIZE && topics.length < items.length) {
-      const position = positionText([name]);
-      return { what: "all-topic-configs", topics, shown: position, next: position };
-    }
-  }
-  return { what: "all-topic-configs", topics, shown, next };
-}
-
-/** A page ends early once it has many configs: each broker repeats the defaults of all. */
-export function* readAllBrokerConfigs(view: MetadataView, page: Page): Steps<ReadResult> {
-  const after = page.after === null ? -1 : new PositionReader(page.after).number();
-  const ids = view.brokers().map(({ brokerId }) => brokerId);
-  const brokers: Extract<ReadResult, { what: "all-broker-configs" }>["brokers"][number][] = [];
-  let size = 0;
-  for (const brokerId of ids.filter((id) => id > after).sort((a, b) => a - b)) {
-    const last = brokers.at(-1);
-    if (last !== undefined && (brokers.length >= page.limit || size >= MAX_PAGE_SIZE))
-      return { what: "all-broker-configs", brokers, next: positionText([last.brokerId]) };
-    const configs = describeDynamicBrokerConfigs(view, brokerId);
-    brokers.push({ brokerId, configs });
-    size += configs.length * SIZE_PER_CONFIG + (yield* measuring(configs));
-    yield* countSteps(configs.length);
-  }
-  return { what: "all-broker-configs", brokers, next: null };
-}
-
 function byName(configs: readonly DescribedConfig[]): DescribedConfig[] {
   return configs.toSorted((a, b) => (a.name < b.name ? -1 : 1));
 }
@@ -144,18 +173,6 @@ const RESOURCE_TYPES = {
   group: ConfigResource.GROUP,
   "client-metrics": ConfigResource.CLIENT_METRICS,
 };
-
-/** The names of the groups or the client metrics subscriptions that have configs. */
-export function* readConfigResources(
-  view: MetadataView,
-  { type, page }: Extract<MetadataRead, { what: "config-resources" }>,
-): Steps<ReadResult> {
-  const { items, next } = yield* takePage(firstSettings(view, RESOURCE_TYPES[type], page.after), {
-    limit: page.limit,
-    positionOf: ({ resourceName, name }: ConfigSetting) => [resourceName, name],
-  });
-  return { what: "config-resources", names: items.map(({ resourceName }) => resourceName), next };
-}
 
 /** The first config of each resource, and null for every other step of the search. */
 function* firstSettings(

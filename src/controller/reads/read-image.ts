@@ -3,15 +3,14 @@
  * followed by a position in it. Secrets are omitted.
  */
 
-import type { Steps } from "../../base/steps.ts";
 import {
   ConfigResource,
   type ConfigResourceType,
   type ConfigSetting,
   type MetadataView,
 } from "../../state/model/metadata-view.ts";
-import type { Page } from "../api/api.ts";
-import type { ImageItem, ImageSetting, ReadResult } from "../api/read-result.ts";
+import { PAGE } from "../api/api.ts";
+import type { ImageItem, ImageSetting } from "../api/read-result.ts";
 import { listedToken } from "./delegation-tokens.ts";
 import {
   aclParts,
@@ -26,7 +25,9 @@ import {
   settingPosition,
 } from "./page-position.ts";
 import { takePage } from "./paging.ts";
+import { metadataRead } from "./read-entry.ts";
 import { credentialFacts } from "./read-lists.ts";
+import { readAllMetadata } from "./read-permissions.ts";
 import { isSecretConfig } from "./redaction.ts";
 
 /** An item, and the position after it in its section. */
@@ -51,17 +52,23 @@ const SECTIONS: readonly Section[] = [
   whole((view) => [{ kind: "producer-ids", nextProducerId: String(view.nextProducerId()) }]),
 ];
 
-export function* readImage(view: MetadataView, { after, limit }: Page): Steps<ReadResult> {
-  const start = after === null ? null : new PositionReader(after);
-  const first = start === null ? 0 : start.number();
-  const inFirst = start?.rest() ?? null;
-  const positioned = itemsFrom(view, first, inFirst);
-  const { items, next } = yield* takePage(positioned, {
-    limit,
-    positionOf: ({ position }) => position,
-  });
-  return { what: "image", items: items.map(({ item }) => item), next };
-}
+export const imageReads = {
+  image: metadataRead({
+    input: { page: PAGE },
+    permission: readAllMetadata,
+    *run(view, { page: { after, limit } }) {
+      const start = after === null ? null : new PositionReader(after);
+      const first = start === null ? 0 : start.number();
+      const inFirst = start?.rest() ?? null;
+      const positioned = itemsFrom(view, first, inFirst);
+      const { items, next } = yield* takePage(positioned, {
+        limit,
+        positionOf: ({ position }) => position,
+      });
+      return { items: items.map(({ item }) => item), next };
+    },
+  }),
+};
 
 function* itemsFrom(
   view: MetadataView,

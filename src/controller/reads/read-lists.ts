@@ -1,30 +1,28 @@
 /** Reads long lists of the metadata page by page: partitions, ACLs, quotas and SCRAM credentials. */
 
+import * as v from "valibot";
 import { mapSteps, type Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
-import {
-  type AclFilter,
-  aclCandidates,
-  matchesFilter,
-  scopesOf,
-} from "../../state/acls/acl-filter.ts";
+import { int8, int32, keyOf, shortText } from "../../limits/call-input.ts";
+import { AclOperation } from "../../protocol/acl-vocabulary.ts";
+import { aclCandidates, matchesFilter, scopesOf } from "../../state/acls/acl-filter.ts";
 import {
   type AclState,
   type ClientQuotaState,
   type MetadataView,
   NO_LEADER,
   type PartitionAt,
+  type PartitionMark,
   type PartitionPosition,
   type ScramCredentialState,
 } from "../../state/model/metadata-view.ts";
-import { MinIsr, searchIncompleteIsrs } from "../../state/partitions/min-isr.ts";
+import { MinIsr, type MinIsrState, searchIncompleteIsrs } from "../../state/partitions/min-isr.ts";
 import { isReassigning } from "../../state/partitions/partition-reassignment.ts";
 import { onlyOfTopic } from "../../state/partitions/partition-steps.ts";
-import type { Page, ReadOf } from "../api/api.ts";
+import { PAGE, type Page } from "../api/api.ts";
 import type {
   DescribedPartition,
   FoundPartitions,
-  ReadResult,
   ScramCredentialFacts,
 } from "../api/read-result.ts";
 import {
@@ -37,67 +35,126 @@ import {
   quotaPosition,
 } from "./page-position.ts";
 import { takePage, takeVisiblePage } from "./paging.ts";
+import { metadataRead, topicVisibility } from "./read-entry.ts";
+import { describeCluster, describeClusterConfigs, filtered } from "./read-permissions.ts";
 import type { TopicVisibility } from "./visible-topics.ts";
 
 /** The marked partitions that one read examines: a million offline ones take a hundred reads. */
 const MAX_MARKED = 10_000;
 
-export function* readReplicasOfBroker(
-  view: MetadataView,
-  { brokerId, page }: { readonly brokerId: number; readonly page: Page },
-  permissions: { readonly visibility: TopicVisibility; readonly mayDescribeCluster: boolean },
-): Steps<ReadResult> {
-  const { visibility, mayDescribeCluster } = permissions;
-  const from = page.after === null ? null : partitionPosition(page.after);
-  const partitions = view.partitionsOfBroker(brokerId, from ?? undefined);
-  const matches = ({ partition }: PartitionAt) => partition.replicas.includes(brokerId);
-  const selection = { limit: page.limit, matches, visibility };
-  return {
-    what: "replicas-of-broker",
-    // Without the permission on the cluster the result must not reveal which brokers exist.
-    found: !mayDescribeCluster || view.broker(brokerId) !== null,
-    ...(yield* partitionPage(view, afterPosition(partitions, page), selection)),
-  };
-}
+const MARK = keyOf<PartitionMark | MinIsrState>({
+  ...{ reassigning: 0, leaderless: 0, imbalanced: 0, elr: 0 },
+  ...{ "under-replicated": 0, "at-min-isr": 0, "under-min-isr": 0 },
+});
 
-export function* readReassignments(
-  view: MetadataView,
-  { topic: topicName, page }: { readonly topic: string | null; readonly page: Page },
-  visibility: TopicVisibility,
-): Steps<ReadResult> {
-  const topic = topicName === null ? null : view.topicByName(topicName);
-  if (topicName !== null && topic === null) {
-    return { what: "reassignments", found: false, partitions: [], shown: null, next: null };
-  }
-  const from = page.after === null ? null : partitionPosition(page.after);
-  const firstOfTopic = topic === null ? null : { topicId: topic.topicId, partitionIndex: 0 };
-  const marked = view.searchMarked("reassigning", from ?? firstOfTopic ?? undefined);
-  const partitions = topic === null ? marked : onlyOfTopic(topic.topicId, marked);
-  const matches = ({ partition }: PartitionAt) => isReassigning(partition);
-  const selection = { limit: page.limit, matches, visibility };
-  return {
-    what: "reassignments",
-    found: true,
-    ...(yield* partitionPage(view, afterPosition(partitions, page), selection)),
-  };
-}
+const ACL_FILTER = v.object({
+  ...{ resourceType: int8, patternType: int8, operation: int8, permissionType: int8 },
+  resourceName: v.nullable(shortText),
+  principal: v.nullable(shortText),
+  host: v.nullable(shortText),
+});
 
-/** Offline partitions have the mark "imbalanced" too, but are not listed for it. */
-export function* readMarkedPartitions(
-  view: MetadataView,
-  { mark, page }: ReadOf<"marked-partitions">,
-  visibility: TopicVisibility,
-): Steps<ReadResult> {
-  const from = page.after === null ? undefined : partitionPosition(page.after);
-  const { found, matches } = candidatesOf(view, mark, from);
-  const marked = afterPosition(found, page);
-  const selection = { limit: page.limit, matches, visibility, maxExamined: MAX_MARKED };
-  return { what: "marked-partitions", ...(yield* partitionPage(view, marked, selection)) };
-}
+export const listReads = {
+  "replicas-of-broker": metadataRead({
+    input: { brokerId: int32, page: PAGE },
+    permission: filtered,
+    *run(view, { brokerId, page }, context) {
+      const visibility = yield* topicVisibility(context, AclOperation.DESCRIBE);
+      const mayDescribeCluster = context.caller.authorize(describeCluster(), { quiet: true });
+      const from = page.after === null ? null : partitionPosition(page.after);
+      const partitions = view.partitionsOfBroker(brokerId, from ?? undefined);
+      const matches = ({ partition }: PartitionAt) => partition.replicas.includes(brokerId);
+      const selection = { limit: page.limit, matches, visibility };
+      return {
+        // Without the permission on the cluster the result must not reveal which brokers exist.
+        found: !mayDescribeCluster || view.broker(brokerId) !== null,
+        ...(yield* partitionPage(view, afterPosition(partitions, page), selection)),
+      };
+    },
+  }),
+  reassignments: metadataRead({
+    input: {
+      /** Null for the reassignments of all topics. */
+      topic: v.nullable(shortText),
+      page: PAGE,
+    },
+    permission: describeCluster,
+    revealedTopic: ({ topic }) => topic,
+    *run(view, { topic: topicName, page }, context) {
+      const visibility = yield* topicVisibility(context, AclOperation.DESCRIBE);
+      const topic = topicName === null ? null : view.topicByName(topicName);
+      if (topicName !== null && topic === null) {
+        return { found: false, partitions: [], shown: null, next: null };
+      }
+      const from = page.after === null ? null : partitionPosition(page.after);
+      const firstOfTopic = topic === null ? null : { topicId: topic.topicId, partitionIndex: 0 };
+      const marked = view.searchMarked("reassigning", from ?? firstOfTopic ?? undefined);
+      const partitions = topic === null ? marked : onlyOfTopic(topic.topicId, marked);
+      const matches = ({ partition }: PartitionAt) => isReassigning(partition);
+      const selection = { limit: page.limit, matches, visibility };
+      return {
+        found: true,
+        ...(yield* partitionPage(view, afterPosition(partitions, page), selection)),
+      };
+    },
+  }),
+  /** Offline partitions have the mark "imbalanced" too, but are not listed for it. */
+  "marked-partitions": metadataRead({
+    input: { mark: MARK, page: PAGE },
+    permission: filtered,
+    *run(view, { mark, page }, context) {
+      const visibility = yield* topicVisibility(context, AclOperation.DESCRIBE);
+      const from = page.after === null ? undefined : partitionPosition(page.after);
+      const { found, matches } = candidatesOf(view, mark, from);
+      const marked = afterPosition(found, page);
+      const selection = { limit: page.limit, matches, visibility, maxExamined: MAX_MARKED };
+      return yield* partitionPage(view, marked, selection);
+    },
+  }),
+  acls: metadataRead({
+    input: { filter: ACL_FILTER, page: PAGE },
+    permission: describeCluster,
+    *run(view, { filter, page }, { authorizerEnabled }) {
+      const disabled = !authorizerEnabled;
+      if (disabled) return { disabled, acls: [], next: null };
+      const after = page.after === null ? undefined : aclPosition(page.after);
+      const { items, next } = yield* takePage(aclCandidates(view, scopesOf(view, filter), after), {
+        limit: page.limit,
+        positionOf: (acl: AclState) => aclParts(acl),
+        matches: (acl) => matchesFilter(acl, filter),
+      });
+      return { disabled, acls: items, next };
+    },
+  }),
+  quotas: metadataRead({
+    input: { page: PAGE },
+    permission: describeClusterConfigs,
+    *run(view, { page: { after, limit } }) {
+      const position = after === null ? undefined : quotaPosition(after);
+      const { items, next } = yield* takePage(view.clientQuotas(position), {
+        limit,
+        positionOf: (quota: ClientQuotaState) => quotaParts(quota),
+      });
+      return { quotas: items, next };
+    },
+  }),
+  "scram-credentials": metadataRead({
+    input: { page: PAGE },
+    permission: describeCluster,
+    *run(view, { page: { after, limit } }) {
+      const position = after === null ? undefined : credentialPosition(after);
+      const { items, next } = yield* takePage(view.scramCredentials(position), {
+        limit,
+        positionOf: (credential: ScramCredentialState) => credentialParts(credential),
+      });
+      return { credentials: items.map(credentialFacts), next };
+    },
+  }),
+};
 
 function candidatesOf(
   view: MetadataView,
-  mark: ReadOf<"marked-partitions">["mark"],
+  mark: PartitionMark | MinIsrState,
   from: PartitionPosition | undefined,
 ) {
   if (mark === "at-min-isr" || mark === "under-min-isr") {
@@ -175,41 +232,6 @@ export function visibilityById(
     }
     return last.isVisible;
   };
-}
-
-export function* readAcls(
-  view: MetadataView,
-  { filter, page, disabled }: { filter: AclFilter; page: Page; disabled: boolean },
-): Steps<ReadResult> {
-  if (disabled) return { what: "acls", disabled, acls: [], next: null };
-  const after = page.after === null ? undefined : aclPosition(page.after);
-  const { items, next } = yield* takePage(aclCandidates(view, scopesOf(view, filter), after), {
-    limit: page.limit,
-    positionOf: (acl: AclState) => aclParts(acl),
-    matches: (acl) => matchesFilter(acl, filter),
-  });
-  return { what: "acls", disabled, acls: items, next };
-}
-
-export function* readQuotas(view: MetadataView, { after, limit }: Page): Steps<ReadResult> {
-  const position = after === null ? undefined : quotaPosition(after);
-  const { items, next } = yield* takePage(view.clientQuotas(position), {
-    limit,
-    positionOf: (quota: ClientQuotaState) => quotaParts(quota),
-  });
-  return { what: "quotas", quotas: items, next };
-}
-
-export function* readScramCredentials(
-  view: MetadataView,
-  { after, limit }: Page,
-): Steps<ReadResult> {
-  const position = after === null ? undefined : credentialPosition(after);
-  const { items, next } = yield* takePage(view.scramCredentials(position), {
-    limit,
-    positionOf: (credential: ScramCredentialState) => credentialParts(credential),
-  });
-  return { what: "scram-credentials", credentials: items.map(credentialFacts), next };
 }
 
 /** A credential without its salt and keys. */

@@ -1,14 +1,17 @@
 /** The committed metadata log as the HTTP API shows it: decoded records or raw batches. */
 
+import * as v from "valibot";
 import { BoundedCache } from "../../base/bounded-cache.ts";
 import { once } from "../../base/once.ts";
 import { complete } from "../../base/steps.ts";
 import { DEFAULT_UNITS, WorkBudget, WorkCost } from "../../base/work-budget.ts";
+import { flag, type InputOf, integer, MAX_CALL_ITEMS } from "../../limits/call-input.ts";
 import { readBatches } from "../../protocol/record-batch.ts";
 import { excessSize, MAX_PAGE_SIZE, SIZE_PER_STEP } from "../../state/model/text-size.ts";
-import type { ApiReply, LogFilter } from "../api/api.ts";
+import { LOG_FILTER, type LogFilter } from "../api/api.ts";
 import type { LogRecordJson } from "../api/log-record.ts";
-import { jsonOfLog } from "../api/result-json.ts";
+import type { RequestIdentity } from "../api/request-identity.ts";
+import { jsonOfLog, type ResultJson } from "../api/result-json.ts";
 import type { ApplyingLog } from "../metadata/applying-log.ts";
 import { type DecodedBatch, DecodedBatchCache } from "./decoded-batch-cache.ts";
 import type { IdleRuns } from "./idle-runs.ts";
@@ -21,17 +24,46 @@ const MAX_DECODED = 2000;
 /** The work after which a read ends early: the name of a topic or a filter by broker can cost a page for each record. */
 const MAX_UNITS = 2 * DEFAULT_UNITS;
 
-type LogReply = Extract<ApiReply, { kind: "log" }>;
+const MAX_WAIT_MS = 60_000;
+
+export const LOG_READ = {
+  form: v.picklist(["records", "raw"]),
+  /** -1 for the start of the log. */
+  fromOffset: integer(-1),
+  /** Reads the records below `fromOffset` instead, newest first. */
+  backwards: flag,
+  maxRecords: integer(1, MAX_CALL_ITEMS),
+  /** How long the read waits for its first record. */
+  maxWaitMs: integer(0, MAX_WAIT_MS),
+  /** Only for the form `records`. */
+  filter: v.optional(LOG_FILTER),
+  /** Whether the read may share a call with equal reads. The replies to all of them, also refusals, then arrive together. */
+  together: flag,
+};
+export type LogRead = InputOf<typeof LOG_READ> & { readonly sender: RequestIdentity | null };
+
+export interface LogReply {
+  readonly kind: "log";
+  readonly records: readonly LogRecordJson[];
+  /** Whole batches, for `form: "raw"`. */
+  readonly raw: Uint8Array;
+  readonly nextOffset: number;
+  readonly logStartOffset: number;
+  readonly highWatermark: number;
+  readonly epoch: number;
+  /** The cache key of the reply, for requests with `together`. */
+  readonly json?: ResultJson;
+}
 type Examined = readonly [DecodedBatch, LogRecordJson];
 
 interface LogRange {
   readonly form: "records" | "raw";
   readonly fromOffset: number;
-  readonly backwards?: boolean;
+  readonly backwards?: boolean | undefined;
   readonly maxRecords: number;
-  readonly filter?: LogFilter;
+  readonly filter?: LogFilter | undefined;
   /** True when equal reads share the reply, for which it gets its `json`. */
-  readonly together?: boolean;
+  readonly together?: boolean | undefined;
 }
 
 /** The batches whose surrounding state is kept. A filter may load many rows of it. */

@@ -1,31 +1,62 @@
 /** Reads plans and operations. They name only the topics that the caller may describe. */
 
-import { ErrorCode, errorName } from "../../base/error-code.ts";
+import { ErrorCode, type ErrorName, errorName } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { mapSteps, type Steps } from "../../base/steps.ts";
+import type { InputOf } from "../../limits/call-input.ts";
 import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
-import type { OperationStatus } from "../../state/operations/operation-status.ts";
+import {
+  describeOperation,
+  type OperationStatus,
+} from "../../state/operations/operation-status.ts";
 import type { Goal, Plan } from "../../state/planning/plan.ts";
-import type { ReadOf } from "../api/api.ts";
-import type {
-  PlanGoal,
-  PlannedMove,
-  VisibleOperation,
-  VisiblePartition,
+import { PAGE } from "../api/api.ts";
+import {
+  PLAN_GOAL,
+  type PlanGoal,
+  type PlannedMove,
+  type PlanSummary,
+  type VisibleOperation,
+  type VisiblePartition,
 } from "../api/operations.ts";
-import type { ReadResult } from "../api/read-result.ts";
+import type { VisiblePage } from "../api/read-result.ts";
 import { onTopic } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { PositionReader } from "./page-position.ts";
 import { takeVisiblePage } from "./paging.ts";
-import type { PlanCache } from "./plan-cache.ts";
+import { metadataRead, type ReadContext } from "./read-entry.ts";
+import { describeCluster } from "./read-permissions.ts";
 
-interface PlanContext {
-  readonly caller: Caller;
-  readonly plans: PlanCache;
-  readonly nowMs: number;
-}
+const PLAN_READ = { goal: PLAN_GOAL, page: PAGE };
+
+type PlanResult =
+  /** The read has to be repeated at the same offset: at once, or later if another plan is being computed. */
+  | { readonly progress: "computing" | "waiting" }
+  | { readonly progress: "refused"; readonly error: ErrorName; readonly message: string | null }
+  | ({
+      readonly progress: "done";
+      readonly summary: PlanSummary;
+      readonly moves: readonly PlannedMove[];
+    } & VisiblePage);
+
+export const operationReads = {
+  plan: metadataRead({
+    input: PLAN_READ,
+    permission: describeCluster,
+    revealedTopic: ({ goal }) => (goal.kind === "replication-factor" ? goal.topic : null),
+    run: readPlan,
+  }),
+  /** The current operation, or else the last one; null before the first. */
+  operation: metadataRead({
+    input: {},
+    permission: describeCluster,
+    run(view, _, { caller, timeMs }) {
+      const status = describeOperation(view, timeMs);
+      return { operation: status && visibleOperation(status, caller) };
+    },
+  }),
+};
 
 /** Refuses an unknown topic. */
 export function withTopicId(view: MetadataView, goal: PlanGoal): Goal | Refusal {
@@ -36,21 +67,20 @@ export function withTopicId(view: MetadataView, goal: PlanGoal): Goal | Refusal 
   return new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${topic} does not exist.`);
 }
 
-/** Throws an InvalidPositionError for an invalid position of the page. */
-export function* readPlan(
+function* readPlan(
   view: MetadataView,
-  read: ReadOf<"plan">,
-  { caller, plans, nowMs }: PlanContext,
-): Steps<ReadResult> {
-  const { what, page } = read;
+  read: InputOf<typeof PLAN_READ>,
+  { caller, plans, nowMs }: ReadContext,
+): Steps<PlanResult> {
+  const { page } = read;
   const goal = withTopicId(view, read.goal);
   const plan =
     goal instanceof Refusal
       ? goal
       : yield* plans.get(view, goal, { principal: caller.principal, nowMs });
-  if (typeof plan === "string") return { what, progress: plan };
+  if (typeof plan === "string") return { progress: plan };
   if (plan instanceof Refusal)
-    return { what, progress: "refused", error: errorName(plan.errorCode), message: plan.message };
+    return { progress: "refused", error: errorName(plan.errorCode), message: plan.message };
   const { moveAt: _, blocked, ...numbers } = plan;
   const blockers = yield* mapSteps(blocked, ({ topicName: topic, partitionIndex, message }) => ({
     ...visiblePartition({ topic, partitionIndex }, caller),
@@ -61,7 +91,7 @@ export function* readPlan(
     positionOf: ({ topic, partitionIndex }: PlannedMove) => [topic, partitionIndex],
     isVisible: ({ topic }) => mayDescribe(caller, topic),
   });
-  return { what, progress: "done", summary: { ...numbers, blockers }, moves, ...position };
+  return { progress: "done", summary: { ...numbers, blockers }, moves, ...position };
 }
 
 function* movesAfter(view: MetadataView, plan: Plan, after: string | null): Iterable<PlannedMove> {

@@ -2,10 +2,12 @@
 
 import type { Steps } from "../../base/steps.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
-import type { ListedTopic, ReadResult } from "../api/read-result.ts";
+import type { ListedTopic, VisiblePage } from "../api/read-result.ts";
 import { positionText } from "./page-position.ts";
 
-type TopicPage = Extract<ReadResult, { what: "topics" }>;
+export interface TopicPage extends VisiblePage {
+  readonly topics: readonly ListedTopic[];
+}
 
 const MAX_PAGE_PARTITIONS = 20_000;
 

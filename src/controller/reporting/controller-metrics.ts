@@ -8,10 +8,7 @@ import { newLimitCounts } from "../../limits/limit-counts.ts";
 import type { ApiName } from "../../protocol/apis.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { FENCING_CAUSES } from "../../state/brokers/broker-departures.ts";
-import type { ApiRequest } from "../api/api.ts";
 import { SampledStat } from "./sampled-stat.ts";
-
-type ApiKind = ApiRequest["kind"];
 
 /** Records that this leader has appended in one event and that are not committed yet. */
 interface Uncommitted {
@@ -32,7 +29,7 @@ export class ControllerMetrics {
   fetchedRecords = 0;
   readonly exceededLimits = newLimitCounts();
   readonly fencings = new Map<string, number>(FENCING_CAUSES.map((cause) => [cause, 0]));
-  readonly apiCalls = new Map<ApiKind, number>();
+  readonly apiCalls = new Map<string, number>();
   readonly requests = new Map<ApiName, number>();
   readonly commitLatencies = new LatencyHistogram();
   readonly commitLatency: SampledStat;
@@ -52,7 +49,7 @@ export class ControllerMetrics {
     this.fetchRate = new SampledStat(nowMs);
   }
 
-  countApiCall(kind: ApiKind): void {
+  countApiCall(kind: string): void {
     this.apiCalls.set(kind, (this.apiCalls.get(kind) ?? 0) + 1);
   }
 

@@ -3,7 +3,7 @@
 import { errorName } from "../../base/error-code.ts";
 import { APIS } from "../../protocol/apis.ts";
 import type { Replica } from "../../raft/replica.ts";
-import type { ApiReply } from "../api/api.ts";
+import type { ApiFailure, WrittenReply } from "../api/api.ts";
 import { lastCommitted, type OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 import { firstErrorCode } from "../api/response-errors.ts";
 import type { Caller } from "../authorization/caller.ts";
@@ -96,7 +96,7 @@ function unchangedOutcome(response: object): string {
   return code === 0 ? "unchanged" : errorOutcome(errorName(code));
 }
 
-function outcomeOf(reply: ApiReply): string {
+function outcomeOf(reply: ApiFailure | WrittenReply): string {
   if (reply.kind === "written") return "replayed";
   return reply.kind === "refused" ? errorOutcome(reply.error) : reply.kind;
 }

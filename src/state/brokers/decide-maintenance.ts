@@ -3,9 +3,11 @@
  * rely on the replicas that the other one is about to stop. `maintenance-progress.ts` moves the leaderships.
  */
 
+import * as v from "valibot";
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
+import { int32, withWhat } from "../../limits/call-input.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { type Decision, responseOnly } from "../model/decision.ts";
 import type { BrokerMaintenance, BrokerState, MetadataView } from "../model/metadata-view.ts";
@@ -14,26 +16,30 @@ import { absentBrokers, isOkToStop, StopCheck } from "./stop-check.ts";
 /** In characters. */
 export const MAX_HOLDER_LENGTH = 200;
 
-interface Enable {
-  readonly what: "enable";
-  readonly brokerId: number;
-  readonly holder: string;
-  readonly allowsUnavoidable: boolean;
-  /** Skips the check of the partitions. */
-  readonly isForced: boolean;
-}
-
-interface Disable {
-  readonly what: "disable";
-  readonly brokerId: number;
-  /** Null ends the maintenance of any holder. */
-  readonly holder: string | null;
-  /** Does not wait until the broker is in sync. */
-  readonly isForced: boolean;
-}
+const HOLDER = v.pipe(
+  v.string(),
+  v.maxLength(MAX_HOLDER_LENGTH),
+  v.check((name) => name.isWellFormed()),
+);
 
 /** Repeating a change has no further effect. */
-export type MaintenanceChange = Enable | Disable;
+export const MAINTENANCE_CHANGE = v.variant("what", [
+  withWhat("enable", {
+    brokerId: int32,
+    holder: HOLDER,
+    allowsUnavoidable: v.boolean(),
+    /** Skips the check of the partitions. */
+    isForced: v.boolean(),
+  }),
+  withWhat("disable", {
+    brokerId: int32,
+    /** Null ends the maintenance of any holder. */
+    holder: v.nullable(HOLDER),
+    /** Does not wait until the broker is in sync. */
+    isForced: v.boolean(),
+  }),
+]);
+type MaintenanceChange = v.InferOutput<typeof MAINTENANCE_CHANGE>;
 
 interface MaintenanceContext {
   /** Says which voters are Apache controllers; null if none is. */
@@ -86,7 +92,7 @@ export function* decideMaintenance(
 
 /** The refusal names no topics, because the caller may lack the permission to describe them. */
 function* checking(
-  { brokerId, allowsUnavoidable }: Enable,
+  { brokerId, allowsUnavoidable }: Extract<MaintenanceChange, { what: "enable" }>,
   view: MetadataView,
   { isOverdue }: MaintenanceContext,
 ): Steps<Refusal | null> {

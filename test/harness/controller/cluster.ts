@@ -6,12 +6,12 @@
 import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import { type Damage, DamageError } from "../../../src/base/damage-error.ts";
 import { Prng } from "../../../src/base/prng.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
 import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
 import type {
   Credentials,
   VerifiedCredentials,
 } from "../../../src/controller/api/request-identity.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
 import { createControllerNode, type OpenNode } from "../../../src/controller/controller-node.ts";
 import type { ControllerParts } from "../../../src/controller/controller-parts.ts";
 import type { ConnectionSource } from "../../../src/controller/kafka/kafka-connection.ts";

@@ -8,9 +8,10 @@ import { Prng } from "../../../src/base/prng.ts";
 import { randomUuid, type Uuid } from "../../../src/base/uuid.ts";
 import { controllerTasks } from "../../../src/controller/active/controller-tasks.ts";
 import type { TaskName } from "../../../src/controller/active/periodic-tasks.ts";
-import type { ApiReply, ApiRequest, MetadataRead } from "../../../src/controller/api/api.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
 import { createControllerNode, type OpenNode } from "../../../src/controller/controller-node.ts";
 import type { ControllerParts } from "../../../src/controller/controller-parts.ts";
+import type { MetadataRead } from "../../../src/controller/http/read-table.ts";
 import type { NodeEvent } from "../../../src/controller/node-event.ts";
 import {
   APIS,

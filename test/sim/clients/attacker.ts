@@ -6,8 +6,8 @@
 import type { Prng } from "../../../src/base/prng.ts";
 import { METADATA_TOPIC } from "../../../src/base/uuid.ts";
 import type { TokenChange } from "../../../src/controller/api/access-tokens.ts";
-import type { ApiReply } from "../../../src/controller/api/api.ts";
 import type { RequestIdentity } from "../../../src/controller/api/request-identity.ts";
+import type { ApiReply } from "../../../src/controller/call-table.ts";
 import { encodeRequest } from "../../../src/protocol/request-frame.ts";
 import type { World } from "../world/world.ts";
 import { KafkaLink } from "./kafka-link.ts";

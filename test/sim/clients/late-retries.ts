@@ -4,7 +4,8 @@
  */
 
 import type { Prng } from "../../../src/base/prng.ts";
-import type { ApiReply, ApiRequest, WriteApi } from "../../../src/controller/api/api.ts";
+import type { WriteApi } from "../../../src/controller/api/api.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
 import {
   AclOperation,
   PatternType,

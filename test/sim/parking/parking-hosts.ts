@@ -1,7 +1,7 @@
 /** Parks and wakes controllers as their hosts do. The counterpart of workers/controller/parked-object.ts. */
 
-import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
 import type { ParkedState } from "../../../src/controller/api/parked.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
 import type { OpenNode } from "../../../src/controller/controller-node.ts";
 import type { NodeEvent, NodeOptions } from "../../../src/controller/node-event.ts";
 import type { Disk } from "../storage/disk.ts";

@@ -2,8 +2,7 @@
 
 import { expect, test } from "vitest";
 import { DEFAULT_UNITS } from "../../../src/base/work-budget.ts";
-import type { SurveyRead } from "../../../src/controller/api/api.ts";
-import type { ReadResult } from "../../../src/controller/api/read-result.ts";
+import type { ReadResult, SurveyRead } from "../../../src/controller/http/read-table.ts";
 import { LargeCluster } from "../../harness/controller/large-cluster.ts";
 import { ANONYMOUS } from "./mixed/stand-ins.ts";
 
@@ -63,7 +62,7 @@ test("the check, the maintenance and the counts of 200,000 partitions stay withi
     expect(
       sumOf(cluster, { what: "min-isr-counts", from: null }, ({ counts }) => counts["at-min-isr"]),
     ).toBe(PARTITIONS);
-    const { minIsrGauge } = cluster.parts.calls.reads;
+    const { minIsrGauge } = cluster.parts.reads;
     expect(minIsrGauge.read()).toBeNull();
     cluster.finish();
     expect(minIsrGauge.read()).toEqual({ "at-min-isr": PARTITIONS, "under-min-isr": 0 });

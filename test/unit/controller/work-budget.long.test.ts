@@ -6,8 +6,8 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { DEFAULT_UNITS, WorkCost } from "../../../src/base/work-budget.ts";
 import type { TaskName } from "../../../src/controller/active/periodic-tasks.ts";
-import type { MetadataRead } from "../../../src/controller/api/api.ts";
 import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
+import type { MetadataRead } from "../../../src/controller/http/read-table.ts";
 import { SERVED_APIS } from "../../../src/controller/kafka/served-apis.ts";
 import { oldestReadableOffset } from "../../../src/controller/reads/view-at-offset.ts";
 import type { ApiName } from "../../../src/protocol/apis.ts";

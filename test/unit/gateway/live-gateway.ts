@@ -1,6 +1,6 @@
 /** The gateway with complete controllers in virtual time. */
 
-import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
 import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
 import { isBatchedRead, lacksOffset } from "../../../workers/bindings/batched-reads.ts";
 import { createApp } from "../../../workers/gateway/app.ts";

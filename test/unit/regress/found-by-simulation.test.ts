@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";
-import type { ApiReply } from "../../../src/controller/api/api.ts";
+import type { ApiReply } from "../../../src/controller/call-table.ts";
 import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
 import { type OpenNode, QuorumNode } from "../../../src/controller/controller-node.ts";
 import type { NodeEvent } from "../../../src/controller/node-event.ts";

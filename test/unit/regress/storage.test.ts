@@ -3,8 +3,8 @@
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import type { Row, Sql, SqlValue } from "../../../src/base/sql.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
 import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
 import { createControllerNode } from "../../../src/controller/controller-node.ts";
 import type { ControllerNode } from "../../../src/controller/node-event.ts";
 import { sqlStores } from "../../../src/controller/node-stores.ts";

@@ -3,11 +3,11 @@
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { Prng } from "../../../src/base/prng.ts";
+import { mapSteps } from "../../../src/base/steps.ts";
 import { DEFAULT_UNITS } from "../../../src/base/work-budget.ts";
-import {
-  readAllBrokerConfigs,
-  readAllTopicConfigs,
-} from "../../../src/controller/reads/read-configs.ts";
+import { GATEWAY } from "../../../src/controller/authorization/callers.ts";
+import { configReads } from "../../../src/controller/reads/read-configs.ts";
+import type { ReadContext } from "../../../src/controller/reads/read-entry.ts";
 import { decideIncrementalAlterConfigs } from "../../../src/state/configs/decide-incremental-alter-configs.ts";
 import { decideAlterUserScramCredentials } from "../../../src/state/credentials/decide-alter-user-scram-credentials.ts";
 import { decideRemoveExpiredTokens } from "../../../src/state/credentials/decide-token-expiry.ts";
@@ -205,7 +205,13 @@ describe("lists that repeat the defaults of all brokers", () => {
     const state = clusterState(many(8, (id) => ({ id })));
     state.apply(...many(1000, (i) => record("config", { ...shared, name: `c${i}`, value: "" })));
     const read = (after: string | null) =>
-      countedWork(state, (view) => readAllBrokerConfigs(view, { ...page, after })).result;
+      countedWork(state, (view) =>
+        configReads["all-broker-configs"].run(
+          view,
+          { page: { ...page, after } },
+          {} as ReadContext,
+        ),
+      ).result;
     const brokers = many(8, (brokerId) => ({ brokerId }));
     expect(read(null)).toMatchObject({ brokers: brokers.slice(0, 6), next: "[5]" });
     expect(read("[5]")).toMatchObject({ brokers: brokers.slice(6), next: null });
@@ -217,8 +223,11 @@ describe("lists that repeat the defaults of all brokers", () => {
     state.apply(record("config", { ...shared, name: "log.retention.ms", value }));
     for (let i = 0; i < 8; i++)
       addTopic(state, { name: `t${i}`, topicId: uuid(100 + i) }, { replicas: [1] });
-    const visibility = { ranges: [ALL_NAMES], isVisible: allowed };
-    const { result } = countedWork(state, (view) => readAllTopicConfigs(view, page, visibility));
+    const allowedNames = { of: () => mapSteps([ALL_NAMES], (range) => range) };
+    const context = { caller: GATEWAY, allowedNames } as unknown as ReadContext;
+    const { result } = countedWork(state, (view) =>
+      configReads["all-topic-configs"].run(view, { page }, context),
+    );
     expect(result).toMatchObject({ next: '["t5"]' });
   });
 });

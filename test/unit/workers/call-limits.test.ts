@@ -2,7 +2,7 @@
 
 import { setImmediate as settled } from "node:timers/promises";
 import { expect, test } from "vitest";
-import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
 import { WORK } from "../../../src/limits/limits.ts";
 import {
   CallLimits,
@@ -80,6 +80,21 @@ test("made-up tokens occupy few calls, take turns by address, and delay no token
   expect(pending).toHaveLength(WORK.gatewayUnverifiedCalls);
   expect(pending.map(({ request }) => request)).toContainEqual(other);
 });
+
+test.each([
+  ["a change of the operation", "operation-changed", 1],
+  ["a refusal", "refused", 0],
+])(
+  "after %s, the token counts as accepted only if the call has succeeded",
+  async (_, kind, accepted) => {
+    const { pending, send, replyToAll } = limited();
+    await send(1, { kind: "change-operation", sender: senderOf("a"), change: { what: "pause" } });
+    await replyToAll({ kind } as ApiReply);
+    await send(1000, write(senderOf("made-up")));
+    await send(1, read(senderOf("a")));
+    expect(pending).toHaveLength(WORK.gatewayUnverifiedCalls + accepted);
+  },
+);
 
 test("reads and changes have their own limits at each controller, from the first accepted call of a burst on", async () => {
   const { pending, send, replyToAll } = limited();

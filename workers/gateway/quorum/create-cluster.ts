@@ -5,13 +5,13 @@
  */
 
 import type { FirstAccessToken } from "../../../src/controller/api/access-tokens.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
 import {
   type ControllerEndpoint,
   RECOVERING,
 } from "../../../src/controller/api/controller-facts.ts";
 import type { ControllerStatus } from "../../../src/controller/api/controller-status.ts";
 import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
 import { TAKEOVER_RECORDS } from "../../../src/controller/restore/takeover.ts";
 import { badRequest, HttpError, kafkaError, unavailable } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";

@@ -1,7 +1,6 @@
 /** Asks all controllers at once, and finds the faults of each: those that it reports, or the reason why it does not reply. */
 
 import { logJson } from "../../../src/base/log-json.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
 import {
   type Fault,
   type FaultCounts,
@@ -9,6 +8,7 @@ import {
   type FaultReport,
   faultOfError,
 } from "../../../src/controller/api/faults.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
 import { type Timers, withDeadline } from "../http/timers.ts";
 import { askVoters, type ControllerDirectory } from "./controller-directory.ts";
 import { callCheckingTimers } from "./stopped-timers.ts";

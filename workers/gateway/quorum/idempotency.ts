@@ -4,12 +4,13 @@
  */
 
 import { type Uuid, uuidFromBytes } from "../../../src/base/uuid.ts";
-import type { ApiRequest, WriteApi } from "../../../src/controller/api/api.ts";
+import type { WriteApi } from "../../../src/controller/api/api.ts";
 import {
   GATEWAY_RETENTION_MS,
   type Idempotency,
   MAX_RETENTION_MS,
 } from "../../../src/controller/api/idempotency.ts";
+import type { ApiRequest } from "../../../src/controller/call-table.ts";
 import { badRequest } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
 

@@ -1,8 +1,8 @@
 /** Finds the active controller and calls it, with retries and a time limit. */
 
-import { type ApiReply, type ApiRequest, isChange } from "../../../src/controller/api/api.ts";
 import { GATEWAY_RETENTION_MS } from "../../../src/controller/api/idempotency.ts";
 import { ParkedReplies, WAKE } from "../../../src/controller/api/parked.ts";
+import { type ApiReply, type ApiRequest, isChange } from "../../../src/controller/call-table.ts";
 import { RateLimit } from "../../../src/limits/rate-limit.ts";
 import { type Timers, wait } from "../http/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";

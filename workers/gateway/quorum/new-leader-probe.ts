@@ -3,9 +3,9 @@
  * others know long before the call times out.
  */
 
-import type { ApiReply } from "../../../src/controller/api/api.ts";
 import type { ControllerStatus } from "../../../src/controller/api/controller-status.ts";
 import { PARKED } from "../../../src/controller/api/parked.ts";
+import type { ApiReply } from "../../../src/controller/call-table.ts";
 import { type Timers, withDeadline } from "../http/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";
 

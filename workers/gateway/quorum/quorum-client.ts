@@ -2,24 +2,31 @@
 
 import type { AccessToken } from "../../../src/controller/api/access-token-text.ts";
 import type { TokenChange } from "../../../src/controller/api/access-tokens.ts";
-import type {
-  ApiReply,
-  ApiRequest,
-  Consistency,
-  MetadataRead,
-  Precondition,
-  SurveyRead,
-  WriteApi,
+import {
+  type ApiFailure,
+  type Consistency,
+  isFailure,
+  type Precondition,
+  type WriteApi,
 } from "../../../src/controller/api/api.ts";
-import type { RequestedChange, VisibleOperation } from "../../../src/controller/api/operations.ts";
-import type { ReadResult } from "../../../src/controller/api/read-result.ts";
 import type { RequestIdentity } from "../../../src/controller/api/request-identity.ts";
 import type { SnapshotAction, StorageFacts } from "../../../src/controller/api/snapshots.ts";
 import type { VerificationReport } from "../../../src/controller/api/verification.ts";
+import type {
+  ApiReply,
+  ApiRequest,
+  CallInput,
+  CallKind,
+  CallReply,
+} from "../../../src/controller/call-table.ts";
+import type {
+  MetadataRead,
+  ReadResult,
+  SurveyRead,
+} from "../../../src/controller/http/read-table.ts";
 import type { RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
 import type { SnapshotId } from "../../../src/raft/storage/snapshot-store.ts";
 import type { AuthorizedAction } from "../../../src/state/acls/authorizer.ts";
-import type { MaintenanceChange } from "../../../src/state/brokers/decide-maintenance.ts";
 import type { Access } from "../auth/access.ts";
 import { secretHash } from "../auth/bearer.ts";
 import { hostOrLoopback } from "../auth/request-identity.ts";
@@ -81,6 +88,16 @@ export class QuorumClient {
     this.access = access;
     this.#leaderClient = leaderClient;
     this.#leaderCache = leaderCache;
+  }
+
+  /** Makes a call of the table at the active controller. It is repeated while its reply is lost, so that must be harmless. */
+  async call<K extends CallKind>(
+    kind: K,
+    input: Omit<CallInput<K>, "sender">,
+  ): Promise<Exclude<CallReply<K>, ApiFailure>> {
+    const request = { kind, sender: this.#requireIdentity(), ...input } as ApiRequest;
+    const reply = this.#requireSuccess(replyOf(await this.#leaderClient.call(request)));
+    return reply as Exclude<CallReply<K>, ApiFailure>;
   }
 
   /** Reads with the consistency that the request asks for: linearizable, unless it names an offset. */
@@ -195,18 +212,9 @@ export class QuorumClient {
     this.#requireReply(replyOf(outcome), "token-changed");
   }
 
-  /** Returns the operation after the change. A retry changes nothing, so no idempotency key is needed. */
-  async changeOperation(change: RequestedChange): Promise<VisibleOperation> {
-    const request = { kind: "change-operation", sender: this.#requireIdentity(), change } as const;
-    return (await this.#call(request, "operation-changed")).operation;
-  }
-
   /** Returns the authenticated principal; throws 401 or 403. */
   authenticate(right: AuthorizedAction | null): Promise<Reply<"authenticated">> {
-    return this.#call(
-      { kind: "authenticate", sender: this.#requireIdentity(), right },
-      "authenticated",
-    );
+    return this.call("authenticate", { right });
   }
 
   /** Whether the cluster accepts an access token that the gateway is about to show again. */
@@ -239,20 +247,7 @@ export class QuorumClient {
 
   /** The last verification of the voters, which `starts` begins first; null without one. To be called after `authenticate`. */
   async verification(starts: boolean): Promise<VerificationReport | null> {
-    const request = { kind: "verify", sender: this.#requireIdentity(), starts } as const;
-    return (await this.#call(request, "verification")).report;
-  }
-
-  /** Makes a voter the leader. The caller has to check the error code. */
-  transferLeadership(controllerId: number): Promise<Reply<"leadership">> {
-    const sender = this.#requireIdentity();
-    return this.#call({ kind: "transfer-leadership", sender, controllerId }, "leadership");
-  }
-
-  /** A retry has no further effect, so no idempotency key is needed. */
-  changeMaintenance(change: MaintenanceChange): Promise<Reply<"maintenance-changed">> {
-    const sender = this.#requireIdentity();
-    return this.#call({ kind: "change-maintenance", sender, change }, "maintenance-changed");
+    return (await this.call("verify", { starts })).report;
   }
 
   /** Reads a part of a snapshot. To be called after `authenticate`. */
@@ -401,14 +396,15 @@ export class QuorumClient {
   }
 
   #requireReply<K extends ApiReply["kind"]>(reply: ApiReply, expected: K): Reply<K> {
+    if (this.#requireSuccess(reply).kind === expected) return reply as Reply<K>;
+    throw new Error(`Cannot use the reply ${reply.kind}: expected ${expected}`);
+  }
+
+  #requireSuccess(reply: ApiReply): ApiReply {
     if ("offset" in reply) this.request.asOf = { offset: reply.offset, epoch: reply.epoch };
     this.request.noteStaleness(reply);
-    const error = replyError(reply);
-    if (error !== null) throw error;
-    if (reply.kind !== expected) {
-      throw new Error(`Cannot use the reply ${reply.kind}: expected ${expected}`);
-    }
-    return reply as Reply<K>;
+    if (!isFailure(reply)) return reply;
+    throw replyError(reply) ?? new Error(`Cannot use the reply ${reply.kind}`);
   }
 }
 

@@ -1,7 +1,6 @@
 /** Collects the state of each voter from the voter itself, so that a quorum without a leader can be inspected. */
 
 import { present } from "../../../src/base/assert.ts";
-import type { ApiReply } from "../../../src/controller/api/api.ts";
 import {
   APACHE,
   type MemberState,
@@ -10,6 +9,7 @@ import {
 } from "../../../src/controller/api/controller-facts.ts";
 import type { Fault } from "../../../src/controller/api/faults.ts";
 import { parkedReplyOf } from "../../../src/controller/api/parked.ts";
+import type { ApiReply } from "../../../src/controller/call-table.ts";
 import { unavailable } from "../http/kafka-error.ts";
 import type { FaultObserver } from "./fault-observer.ts";
 import type { QuorumClient } from "./quorum-client.ts";

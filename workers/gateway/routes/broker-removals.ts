@@ -42,7 +42,9 @@ async function decommission(
       "Quorate does not stop brokers. Omit should_shutdown, and stop the broker when its task has succeeded.",
     );
   const goal = { kind: "decommission", brokerIds: ids } as const;
-  await quorumClient.changeOperation({ what: "start", operationId: newUuid(), goal });
+  await quorumClient.call("change-operation", {
+    change: { what: "start", operationId: newUuid(), goal },
+  });
 }
 
 function removalJson(links: Links, id: number) {
@@ -61,7 +63,7 @@ function taskJson(links: Links, id: number, { state, startedMs, endedMs }: Visib
   return {
     ...links.item("KafkaBrokerTask", [...steps, ["tasks", TASK_TYPE]]),
     broker_id: id,
-    task_type: TASK_TYPE,
+    task_type: TASK_TYPE as typeof TASK_TYPE,
     task_status: taskStatus,
     shutdown_scheduled: false,
     sub_task_statuses: { partition_reassignment_status: reassignmentStatus },

@@ -56,10 +56,8 @@ async function brokerPresenter({
   query,
   quorumClient,
   links,
-}: Call<unknown, { readonly include_heartbeat_age: boolean }, unknown>): Promise<
-  (broker: BrokerState) => object
-> {
-  if (!query.include_heartbeat_age) return (broker) => brokerJson(links, broker);
+}: Call<unknown, { readonly include_heartbeat_age: boolean }, unknown>) {
+  if (!query.include_heartbeat_age) return (broker: BrokerState) => brokerJson(links, broker);
   if (quorumClient.request.consistency.kind === "at-offset") {
     throw badRequest(
       "include_heartbeat_age cannot be combined with at_offset: heartbeats are not in the log.",
@@ -67,7 +65,7 @@ async function brokerPresenter({
   }
   // Only the active controller has sessions.
   const { agesMs } = await quorumClient.read({ what: "heartbeats" }, { kind: "committed" });
-  return (broker) => ({
+  return (broker: BrokerState) => ({
     ...brokerJson(links, broker),
     heartbeat_age_ms: agesMs[broker.brokerId] ?? null,
   });

@@ -146,7 +146,8 @@ const create = route({
   },
   errors: [409, 503],
   permission: ALTER_CLUSTER,
-  async handle({ body, context, quorumClient }) {
+  async handle(call) {
+    const { body, context, quorumClient } = call;
     checkCreation(body);
     const release = body.release ?? body.metadata_version;
     const { directory, timers, access } = quorumClient;
@@ -187,7 +188,7 @@ const create = route({
     const features = { "metadata.version": document.metadataVersion, ...document.features };
     const shown = token === null || isRevoked ? {} : { access_token: tokenText(token) };
     const cluster = { ...links.item("KafkaCluster", []), voters, features, ...shown };
-    return context.json(cluster, 201, { Location: links.url([]) });
+    return call.created(cluster, links.url([]));
   },
 });
 
@@ -220,7 +221,7 @@ const list = route({
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const { quorumClient, context } = call;
-    const data: object[] = [];
+    const data = [];
     try {
       const { clusterId, controllerId } = await quorumClient.read({ what: "cluster" });
       data.push(clusterJson(new Links(context, clusterId), controllerId));

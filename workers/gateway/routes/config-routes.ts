@@ -23,7 +23,7 @@ type Params = Readonly<Record<string, unknown>>;
 type AnyCall = Call<unknown, unknown, unknown>;
 
 /** How the config routes of one resource type differ from those of others. */
-export interface ConfigRouteOptions {
+export interface ConfigRouteOptions<One extends v.GenericSchema<object> = v.GenericSchema<object>> {
   /** The noun in operation ids and kinds: "Topic" results in listTopicConfigs and KafkaTopicConfig. */
   readonly operationNoun: string;
   /** The resource in summaries, such as "a topic". */
@@ -34,7 +34,7 @@ export interface ConfigRouteOptions {
   readonly path: string;
   /** The parameters of the path. */
   readonly params: v.ObjectEntries;
-  readonly schemas: { readonly one: v.GenericSchema; readonly list: v.GenericSchema };
+  readonly schemas: { readonly one: One; readonly list: v.GenericSchema };
   readonly permissionOn: Pick<RoutePermission, "resourceType" | "resource">;
   /** Whether all configs of the resource type are known, so that changes to others are refused with 404. */
   readonly refusesUnknownConfigs: boolean;
@@ -42,7 +42,11 @@ export interface ConfigRouteOptions {
   /** The last segment of the list's path; `steps` returns those before it. */
   readonly collection: string;
   steps(resource: ConfigResourceRef): readonly Step[];
-  json(links: Links, resource: ConfigResourceRef, config: DescribedConfig): object;
+  json(
+    links: Links,
+    resource: ConfigResourceRef,
+    config: DescribedConfig,
+  ): NoInfer<v.InferOutput<One>>;
 }
 
 export const READ = "DESCRIBE_CONFIGS";
@@ -50,7 +54,9 @@ export const CHANGE = "ALTER_CONFIGS";
 export const CHANGED = { 204: { description: "Changed.", schema: null } };
 
 /** Returns the routes in the order list, get, set, reset, alter. */
-export function configRoutes(of: ConfigRouteOptions): readonly Route[] {
+export function configRoutes<One extends v.GenericSchema<object>>(
+  of: ConfigRouteOptions<One>,
+): readonly Route[] {
   return [...readingRoutes(of), ...changingRoutes(of)];
 }
 

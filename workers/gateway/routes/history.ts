@@ -1,12 +1,12 @@
 /** Routes that find offsets in the log, list the changes of a resource, and compare the metadata at two offsets. */
 
 import * as v from "valibot";
-import type { HistoryResource } from "../../../src/controller/api/api.ts";
 import type {
   HistoryEntry,
   ImageItem,
   MetadataChange,
 } from "../../../src/controller/api/read-result.ts";
+import type { HistoryResource } from "../../../src/controller/history/read-history.ts";
 import { badRequest } from "../http/kafka-error.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { booleanText, integerText, oneOf, text } from "../routing/input.ts";
@@ -96,7 +96,7 @@ function changeJson({ offset, before, after }: MetadataChange) {
     offset,
     before: before && itemJson(before),
     after: after && itemJson(after),
-  };
+  } as const;
 }
 
 function entryJson({ offset, changes, batch }: HistoryEntry) {

@@ -42,7 +42,8 @@ async function change(
   { links, quorumClient }: Call<unknown, unknown, unknown>,
   requested: RequestedChange,
 ) {
-  return operationJson(links, await quorumClient.changeOperation(requested));
+  const { operation } = await quorumClient.call("change-operation", { change: requested });
+  return operationJson(links, operation);
 }
 
 const list = route({

@@ -1,7 +1,10 @@
 /** The route that plans a decommission, a rebalance or another replication factor. */
 
 import * as v from "valibot";
-import type { Page, ReadOf } from "../../../src/controller/api/api.ts";
+import { present } from "../../../src/base/assert.ts";
+import type { Page } from "../../../src/controller/api/api.ts";
+import type { PlanSummary } from "../../../src/controller/api/operations.ts";
+import type { ReadOf } from "../../../src/controller/http/read-table.ts";
 import { badRequest, kafkaError } from "../http/kafka-error.ts";
 import { wait } from "../http/timers.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
@@ -55,13 +58,13 @@ const get = route({
   async handle(call) {
     const { request, quorumClient } = call;
     const goal = goalOf(call.query);
-    let summary = {};
+    let summary: PlanSummary | undefined;
     const { items, next } = await readVisible(
       request,
       pinnedPage(request, pageOf(call.query)),
       async (page) => {
         const part = await readPlan(quorumClient, { what: "plan", goal, page });
-        summary = planSummaryJson(part.summary);
+        summary = part.summary;
         return part;
       },
       ({ moves }) => moves,
@@ -74,7 +77,10 @@ const get = route({
       items.map(moveJson),
       link,
     );
-    return call.ok({ ...list, ...summary });
+    return call.ok({
+      ...list,
+      ...planSummaryJson(present(summary, "A plan has at least one part")),
+    });
   },
 });
 

@@ -55,7 +55,7 @@ async function listReassignments(call: Call<unknown, PageQuery, unknown>, topic:
   const data = items.map((at) => reassignmentJson(call.links, at.topic, at.index, at.partition));
   const link = call.nextLink(next);
   const collection = `topics/${encodeURIComponent(topic ?? "-")}/partitions/-/reassignment`;
-  return call.ok(call.links.list("KafkaReassignmentList", [], collection, data, link));
+  return call.links.list("KafkaReassignmentList", [], collection, data, link);
 }
 
 const listAll = route({
@@ -72,7 +72,7 @@ const listAll = route({
     },
   },
   permission: DESCRIBE_CLUSTER,
-  handle: (call) => listReassignments(call, null),
+  handle: async (call) => call.ok(await listReassignments(call, null)),
 });
 
 const listOfTopic = route({
@@ -91,7 +91,8 @@ const listOfTopic = route({
   },
   permission: DESCRIBE_CLUSTER,
   secondPermission: SEE_TOPIC,
-  handle: (call) => listReassignments(call, requireTopicName(call.params.topic_name)),
+  handle: async (call) =>
+    call.ok(await listReassignments(call, requireTopicName(call.params.topic_name))),
 });
 
 /** Returns a partition with a reassignment in progress; null without one. */

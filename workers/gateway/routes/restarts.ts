@@ -120,11 +120,13 @@ async function readRisks(
   return { counts, risks: [...avoidable, ...unavoidable] };
 }
 
+const EFFECTS = { offline: "offline", "under-min-isr": "under_min_isr" } as const;
+
 function riskJson(risk: NamedRisk) {
   return {
     topic_name: risk.topic,
     partition_id: risk.index,
-    effect: risk.effect.replaceAll("-", "_"),
+    effect: EFFECTS[risk.effect],
     is_unavoidable: risk.isUnavoidable,
     replica_ids: risk.partition.replicas,
     isr: risk.partition.isr,
@@ -159,12 +161,14 @@ const enable = route({
     force: v.optional(v.pipe(boolean, v.description("Skip the stop check.")), false),
   }),
   async handle(call) {
-    const { broker } = await call.quorumClient.changeMaintenance({
-      what: "enable",
-      brokerId: call.params.broker_id,
-      holder: call.body.holder,
-      allowsUnavoidable: call.body.allow_unavoidable,
-      isForced: call.body.force,
+    const { broker } = await call.quorumClient.call("change-maintenance", {
+      change: {
+        what: "enable",
+        brokerId: call.params.broker_id,
+        holder: call.body.holder,
+        allowsUnavoidable: call.body.allow_unavoidable,
+        isForced: call.body.force,
+      },
     });
     return call.ok(brokerJson(call.links, broker));
   },
@@ -184,11 +188,13 @@ const disable = route({
     force: v.optional(booleanText("Do not wait until the broker is in sync."), "false"),
   },
   async handle(call) {
-    const { broker } = await call.quorumClient.changeMaintenance({
-      what: "disable",
-      brokerId: call.params.broker_id,
-      holder: call.query.holder ?? null,
-      isForced: call.query.force,
+    const { broker } = await call.quorumClient.call("change-maintenance", {
+      change: {
+        what: "disable",
+        brokerId: call.params.broker_id,
+        holder: call.query.holder ?? null,
+        isForced: call.query.force,
+      },
     });
     return call.ok(brokerJson(call.links, broker));
   },

@@ -111,7 +111,7 @@ const alterMany = route({
       const facts = errorFacts(errorName(errorCode), errorMessage);
       return [{ topic_name: resourceName, error_code: facts.errorCode, message: facts.message }];
     });
-    return failures.length === 0 ? call.nothing() : call.context.json({ failures }, 207);
+    return failures.length === 0 ? call.nothing() : call.multiStatus({ failures });
   },
 });
 

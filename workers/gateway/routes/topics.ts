@@ -2,7 +2,7 @@
 
 import * as v from "valibot";
 import { ZERO_UUID } from "../../../src/base/uuid.ts";
-import type { ReadResult } from "../../../src/controller/api/read-result.ts";
+import type { ReadResult } from "../../../src/controller/http/read-table.ts";
 import { suggestion } from "../../../src/state/configs/similar-names.ts";
 import { TOPIC_CONFIGS } from "../../../src/state/configs/topic-config.ts";
 import { HttpError, kafkaError, requireNoError, unavailable } from "../http/kafka-error.ts";

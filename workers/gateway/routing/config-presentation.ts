@@ -4,10 +4,12 @@ import type { DescribedConfig } from "../../../src/state/configs/described-confi
 import { ConfigSource } from "../../../src/state/configs/effective-config.ts";
 import type { Links } from "./presentation.ts";
 
-const SOURCES = new Map(Object.entries(ConfigSource).map(([name, number]) => [number, name]));
+const SOURCES = new Map<number, keyof typeof ConfigSource>(
+  Object.entries(ConfigSource).map(([name, number]) => [number, name as keyof typeof ConfigSource]),
+);
 
-function sourceName(source: number): string {
-  return SOURCES.get(source as (typeof ConfigSource)[keyof typeof ConfigSource]) ?? "UNKNOWN";
+function sourceName(source: number): keyof typeof ConfigSource | "UNKNOWN" {
+  return SOURCES.get(source) ?? "UNKNOWN";
 }
 
 function configJson({
@@ -60,7 +62,7 @@ export function brokerConfigJson(links: Links, brokerId: number, config: Describ
 export function clusterConfigJson(links: Links, config: DescribedConfig) {
   return {
     ...links.item("KafkaClusterConfig", [["broker-configs", config.name]]),
-    config_type: "BROKER",
+    config_type: "BROKER" as const,
     ...configJson(config),
   };
 }

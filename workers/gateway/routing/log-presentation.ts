@@ -21,7 +21,8 @@ export function recordJson(record: LogRecordJson) {
     topic_name: record.topicName,
     cause: causeJson(record.cause),
     voter_change: voterChangeJson(record.voterChange),
-    data: record.data,
+    // The JSON of a record is always an object.
+    data: record.data as Readonly<Record<string, unknown>>,
   };
 }
 

@@ -60,13 +60,18 @@ export function planSummaryJson(plan: PlanSummary) {
   };
 }
 
-export function moveJson({
+export function moveJson<Move extends VisiblePartition & Pick<PlannedMove, "from" | "to">>({
   topic,
   partitionIndex,
   from,
   to,
-}: VisiblePartition & Pick<PlannedMove, "from" | "to">) {
-  return { topic_name: topic, partition_id: partitionIndex, from_replicas: from, to_replicas: to };
+}: Move) {
+  return {
+    topic_name: topic as Move["topic"],
+    partition_id: partitionIndex as Move["partitionIndex"],
+    from_replicas: from,
+    to_replicas: to,
+  };
 }
 
 function blockerJson({ topic, partitionIndex, reason }: Blocker) {

@@ -56,7 +56,7 @@ export class Links {
   }
 
   /** The fields that all resources have: `kind`, `metadata` and `cluster_id`. */
-  item(kind: string, steps: readonly Step[]) {
+  item<const K extends string>(kind: K, steps: readonly Step[]) {
     const names = steps.map(([name, id]) => `/${CRN_NAMES[name] ?? name}=${id}`).join("");
     return {
       kind,
@@ -69,17 +69,17 @@ export class Links {
   }
 
   /** The same for a resource that a cluster has once, at `path`. */
-  singleton(kind: string, path: string) {
+  singleton<const K extends string>(kind: K, path: string) {
     const item = this.item(kind, []);
     return { ...item, metadata: { ...item.metadata, self: this.url([], path) } };
   }
 
   /** A list. `next` is the URL of the next page; null on the last page. */
-  list(
-    kind: string,
+  list<const K extends string, Item extends object>(
+    kind: K,
     steps: readonly Step[],
     collection: string,
-    data: readonly object[],
+    data: readonly Item[],
     next: string | null = null,
   ) {
     return { kind, metadata: { self: this.url(steps, collection), next }, data };
@@ -100,6 +100,8 @@ export function clusterJson(links: Links, controllerId: number) {
     log: links.related([], "log"),
   };
 }
+
+const MIN_ISR_STATES = { "at-min-isr": "at_min_isr", "under-min-isr": "under_min_isr" } as const;
 
 /** Indexed by Kafka's numbers. */
 export const SECURITY_PROTOCOLS = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"] as const;
@@ -217,7 +219,7 @@ export function partitionJson(
     partition_epoch: state.partitionEpoch,
     replica_ids: state.replicas,
     isr: state.isr,
-    ...(state.minIsrState && { min_isr_state: state.minIsrState.replaceAll("-", "_") }),
+    ...(state.minIsrState && { min_isr_state: MIN_ISR_STATES[state.minIsrState] }),
     elr: state.elr,
     adding_replicas: state.addingReplicas,
     removing_replicas: state.removingReplicas,

@@ -14,8 +14,13 @@ import { IF_MATCH, IF_NONE_MATCH, namesEtag, requiredEtags } from "./etags.ts";
 import { type GatewayContext, publicUrl } from "./gateway-context.ts";
 import { encodePageToken } from "./parameters.ts";
 import { Links } from "./presentation.ts";
+import type { BodyOf, OnlyDeclared } from "./response-body.ts";
 
-export class Call<P, Q, B> {
+/** A body that has exactly the fields which the route declares for this status. */
+type Checked<T, R, Status extends number> = T & NoInfer<OnlyDeclared<T, BodyOf<R, Status>>>;
+
+/** `P`, `Q` and `B` are the path parameters, the query and the body. `R` is the `responses` of the route. */
+export class Call<P, Q, B, R = unknown> {
   readonly context: GatewayContext;
   readonly params: P;
   readonly query: Q;
@@ -60,7 +65,7 @@ export class Call<P, Q, B> {
     return idempotency === null ? newUuid() : uuidOf(idempotency, label);
   }
 
-  ok(body: object): Response {
+  ok<T extends BodyOf<R, 200>>(body: Checked<T, R, 200>): Response {
     return this.#json(JSON.stringify(body));
   }
 
@@ -68,8 +73,11 @@ export class Call<P, Q, B> {
    * `ok` with a body that depends only on the URL and on one result of a read. `json` is the cache key of that result; without
    * it nothing is cached.
    */
-  okCached(json: ResultJson | undefined, createBody: () => object): Response {
-    if (json === undefined) return this.ok(createBody());
+  okCached<T extends BodyOf<R, 200>>(
+    json: ResultJson | undefined,
+    createBody: () => Checked<T, R, 200>,
+  ): Response {
+    if (json === undefined) return this.#json(JSON.stringify(createBody()));
     const url = publicUrl(this.context);
     const cached = bodies.get(json);
     if (cached?.url === url) return this.#json(cached.text);
@@ -90,12 +98,17 @@ export class Call<P, Q, B> {
     return this.#etag === null ? {} : { ETag: `"${this.#etag}"` };
   }
 
-  created(body: object, location: string): Response {
-    return this.context.json(body, 201, { Location: location });
+  created<T extends BodyOf<R, 201>>(body: Checked<T, R, 201>, location: string): Response {
+    return this.context.json(body as object, 201, { Location: location });
   }
 
-  accepted(body: object): Response {
-    return this.context.json(body, 202);
+  accepted<T extends BodyOf<R, 202>>(body: Checked<T, R, 202>): Response {
+    return this.context.json(body as object, 202);
+  }
+
+  /** The response to a request of which some entries have failed. */
+  multiStatus<T extends BodyOf<R, 207>>(body: Checked<T, R, 207>): Response {
+    return this.context.json(body as object, 207);
   }
 
   nothing(): Response {

@@ -62,6 +62,8 @@ export interface RouteResponse {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
+type Responses = Readonly<Record<number, RouteResponse>>;
+
 interface RouteDeclaration {
   readonly method: Method;
   /** In OpenAPI's notation: `{name}` is a parameter. */
@@ -72,7 +74,7 @@ interface RouteDeclaration {
   readonly description?: string;
   /** Request headers that the handler reads, with their descriptions. */
   readonly headers?: Readonly<Record<string, string>>;
-  readonly responses: Readonly<Record<number, RouteResponse>>;
+  readonly responses: Responses;
   /** Error statuses in addition to those that follow from the other fields. */
   readonly errors?: readonly ErrorStatus[];
   /** "token" when any valid access token suffices; null for public routes. */
@@ -96,13 +98,18 @@ interface RouteDeclaration {
 }
 
 /** A route with its path parameters, query parameters, JSON body and handler. */
-interface RouteSpec<P extends v.ObjectEntries, Q extends v.ObjectEntries, B extends v.GenericSchema>
-  extends RouteDeclaration {
+interface RouteSpec<
+  P extends v.ObjectEntries,
+  Q extends v.ObjectEntries,
+  B extends v.GenericSchema,
+  R extends Responses,
+> extends RouteDeclaration {
   /** The path parameters except `cluster_id`, which `route` adds. */
   readonly params?: P;
   readonly query?: Q;
   readonly body?: B;
-  handle(call: Call<OutputOf<P>, OutputOf<Q>, v.InferOutput<B>>): Promise<Response>;
+  readonly responses: R;
+  handle(call: Call<OutputOf<P>, OutputOf<Q>, v.InferOutput<B>, R>): Promise<Response>;
 }
 
 type OutputOf<E extends v.ObjectEntries> = v.InferOutput<v.ObjectSchema<E, undefined>>;
@@ -128,12 +135,13 @@ const REPLAYED_HEADER = {
 
 const clusterId = v.pipe(v.string(), v.description("The id of the cluster."));
 
-/** Declares a route. The types of the handler's argument follow from the schemas. */
+/** Declares a route. The types of the handler's argument and of its responses follow from the schemas. */
 export function route<
   P extends v.ObjectEntries = Record<never, never>,
   Q extends v.ObjectEntries = Record<never, never>,
   B extends v.GenericSchema = v.GenericSchema<null>,
->(spec: RouteSpec<P, Q, B>): Route {
+  R extends Responses = Responses,
+>(spec: RouteSpec<P, Q, B, R>): Route {
   const takesIdempotencyKey = spec.method !== "GET" && spec.noIdempotencyReason === undefined;
   return {
     ...spec,
@@ -149,9 +157,7 @@ export function route<
 export const ETAG_HEADER = { ETag: "The version of the resource, for If-Match and If-None-Match." };
 
 /** The headers and responses of a read that returns an ETag. */
-export function withEtag(
-  response: Omit<RouteResponse, "headers">,
-): Pick<RouteDeclaration, "headers" | "responses"> {
+export function withEtag<R extends Omit<RouteResponse, "headers">>(response: R) {
   const unchanged = "Not modified: the resource has an ETag of If-None-Match.";
   return {
     headers: { [IF_NONE_MATCH]: "Respond with 304 if the resource has one of these ETags." },

@@ -24,16 +24,16 @@ export function item<const K extends string, const E extends v.ObjectEntries>(ki
 }
 
 /** A list of resources. `metadata.next` is the URL of the next page, or null. */
-export function list<const K extends string, S extends v.GenericSchema, E extends v.ObjectEntries>(
-  kind: K,
-  of: S,
-  more?: E,
-) {
+export function list<
+  const K extends string,
+  S extends v.GenericSchema,
+  E extends v.ObjectEntries = Record<never, never>,
+>(kind: K, of: S, more?: E) {
   return v.strictObject({
     kind: v.literal(kind),
     metadata: v.strictObject({ self: v.string(), next: v.nullable(v.string()) }),
     data: v.array(of),
-    ...(more ?? {}),
+    ...(more as E),
   });
 }
 

@@ -1,6 +1,7 @@
 /** Streams the metadata image at one offset as lines of JSON, read part by part. */
 
-import type { ImageItem, ReadResult } from "../../../src/controller/api/read-result.ts";
+import type { ImageItem } from "../../../src/controller/api/read-result.ts";
+import type { ReadResult } from "../../../src/controller/http/read-table.ts";
 import {
   AclOperation,
   nameOf,
@@ -8,7 +9,7 @@ import {
   Permission,
   ResourceType,
 } from "../../../src/protocol/acl-vocabulary.ts";
-import { SCRAM_MECHANISMS } from "../auth/scram.ts";
+import { scramMechanismName } from "../auth/scram.ts";
 import type { NextPart } from "../http/transfers.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { bareBroker, bareController } from "../routing/presentation.ts";
@@ -28,13 +29,13 @@ export async function imageStream(
   const linesOf = (part: Extract<ReadResult, { what: "image" }>): string => {
     items += part.items.length;
     after = part.next;
-    const end = after === null ? line({ type: "END", items }) : "";
+    const end = after === null ? line({ type: "END" as const, items }) : "";
     return part.items.map((item) => line(itemJson(item))).join("") + end;
   };
   const first = linesOf(await quorumClient.read(read(null)));
   const { offset = 0, epoch = 0 } = quorumClient.request.asOf ?? {};
   const encoder = new TextEncoder();
-  const ready = [line({ type: "IMAGE", cluster_id: clusterId, offset, epoch }) + first];
+  const ready = [line({ type: "IMAGE" as const, cluster_id: clusterId, offset, epoch }) + first];
   return async () => {
     if (ready.length > 0) return encoder.encode(ready.pop());
     if (after === null) return null;
@@ -53,18 +54,18 @@ function line(value: object): string {
 }
 
 /** An item as a line of the image. */
-export function itemJson(item: ImageItem): object {
+export function itemJson(item: ImageItem) {
   switch (item.kind) {
     case "feature":
-      return { type: "FEATURE", feature_name: item.name, level: item.level };
+      return { type: "FEATURE" as const, feature_name: item.name, level: item.level };
     case "controller":
-      return { type: "CONTROLLER", ...bareController(item.controller) };
+      return { type: "CONTROLLER" as const, ...bareController(item.controller) };
     case "broker":
-      return { type: "BROKER", ...bareBroker(item.broker) };
+      return { type: "BROKER" as const, ...bareBroker(item.broker) };
     case "topic": {
       const { name, topicId, partitionCount } = item.topic;
       return {
-        type: "TOPIC",
+        type: "TOPIC" as const,
         topic_name: name,
         topic_id: topicId,
         partitions_count: partitionCount,
@@ -74,7 +75,7 @@ export function itemJson(item: ImageItem): object {
       return partitionJson(item);
     case "config":
       return {
-        type: "CONFIG",
+        type: "CONFIG" as const,
         resource_type: item.type,
         resource_name: item.setting.resourceName,
         name: item.setting.name,
@@ -85,10 +86,10 @@ export function itemJson(item: ImageItem): object {
   }
 }
 
-function partitionJson(item: Extract<ImageItem, { kind: "partition" }>): object {
+function partitionJson(item: Extract<ImageItem, { kind: "partition" }>) {
   const { partition } = item;
   return {
-    type: "PARTITION",
+    type: "PARTITION" as const,
     topic_name: item.topic,
     partition_id: item.index,
     replica_ids: partition.replicas,
@@ -110,11 +111,11 @@ type ClientItem = Extract<
   { kind: "quota" | "scram-credential" | "delegation-token" | "acl" | "producer-ids" }
 >;
 
-function clientJson(item: ClientItem): object {
+function clientJson(item: ClientItem) {
   switch (item.kind) {
     case "quota":
       return {
-        type: "CLIENT_QUOTA",
+        type: "CLIENT_QUOTA" as const,
         entity: Object.fromEntries(
           item.quota.entity.map((part) => [part.entityType, part.entityName]),
         ),
@@ -123,14 +124,14 @@ function clientJson(item: ClientItem): object {
       };
     case "scram-credential":
       return {
-        type: "SCRAM_CREDENTIAL",
+        type: "SCRAM_CREDENTIAL" as const,
         user_name: item.credential.name,
-        mechanism: SCRAM_MECHANISMS[item.credential.mechanism - 1] ?? "",
+        mechanism: scramMechanismName(item.credential.mechanism),
         iterations: item.credential.iterations,
       };
     case "delegation-token":
       return {
-        type: "DELEGATION_TOKEN",
+        type: "DELEGATION_TOKEN" as const,
         token_id: item.token.tokenId,
         owner: item.token.owner,
         requester: item.token.requester,
@@ -141,7 +142,7 @@ function clientJson(item: ClientItem): object {
       };
     case "acl":
       return {
-        type: "ACL",
+        type: "ACL" as const,
         resource_type: nameOf(ResourceType, item.acl.resourceType),
         resource_name: item.acl.resourceName,
         pattern_type: nameOf(PatternType, item.acl.patternType),
@@ -151,6 +152,6 @@ function clientJson(item: ClientItem): object {
         permission: nameOf(Permission, item.acl.permissionType),
       };
     case "producer-ids":
-      return { type: "PRODUCER_IDS", next_producer_id: item.nextProducerId };
+      return { type: "PRODUCER_IDS" as const, next_producer_id: item.nextProducerId };
   }
 }

@@ -4,8 +4,9 @@
  */
 
 import { BoundedCache } from "../../../src/base/bounded-cache.ts";
-import type { ApiReply, LogFilter } from "../../../src/controller/api/api.ts";
+import type { LogFilter } from "../../../src/controller/api/api.ts";
 import type { LogRecordJson } from "../../../src/controller/api/log-record.ts";
+import type { ApiReply } from "../../../src/controller/call-table.ts";
 import { MEMORY } from "../../../src/limits/limits.ts";
 import { HttpError } from "../http/kafka-error.ts";
 import { wait } from "../http/timers.ts";

@@ -5,7 +5,7 @@ import type {
   AccessTokenFacts,
   TokenChange,
 } from "../../../../src/controller/api/access-tokens.ts";
-import type { ApiReply } from "../../../../src/controller/api/api.ts";
+import type { ApiReply } from "../../../../src/controller/call-table.ts";
 import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { Cluster } from "../../../harness/controller/cluster.ts";
 import { ADMIN, guardedCluster, HttpClient, hashOf, verdict } from "../http/http-client.ts";

@@ -2,7 +2,8 @@
 
 import { beforeEach, describe, expect, it } from "vitest";
 import type { Uuid } from "../../../../src/base/uuid.ts";
-import type { MetadataRead, WriteApi } from "../../../../src/controller/api/api.ts";
+import type { WriteApi } from "../../../../src/controller/api/api.ts";
+import type { MetadataRead } from "../../../../src/controller/http/read-table.ts";
 import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { ApiName } from "../../../../src/protocol/apis.ts";
 import type { Cluster } from "../../../harness/controller/cluster.ts";

@@ -125,7 +125,7 @@ test("an authentication that has waited beyond the end of the leadership does no
   const followerId = (cluster.leader() % 3) + 1;
   cluster.kill(cluster.leader());
   const replies: string[] = [];
-  const { reads } = cluster.parts(followerId).calls;
+  const { reads } = cluster.parts(followerId);
   const request = { kind: "authenticate", sender, right: null } as const;
   reads.authenticate(request, cluster.nowMs + 4000, ({ kind }) => replies.push(kind));
   expect(replies).toEqual(["not-controller"]);

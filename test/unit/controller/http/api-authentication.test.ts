@@ -1,7 +1,8 @@
 /** Authentication and authorization of HTTP requests by the controllers, and the state by which they decide. */
 
 import { beforeEach, describe, expect, it } from "vitest";
-import type { ApiReply, ApiRequest, Consistency } from "../../../../src/controller/api/api.ts";
+import type { Consistency } from "../../../../src/controller/api/api.ts";
+import type { ApiReply, ApiRequest } from "../../../../src/controller/call-table.ts";
 import {
   AclOperation,
   PatternType,

@@ -1,7 +1,7 @@
 /** A burst of expensive requests of one principal does not hold up another principal. */
 
 import { expect, test } from "vitest";
-import type { ApiRequest } from "../../../../src/controller/api/api.ts";
+import type { ApiRequest } from "../../../../src/controller/call-table.ts";
 import { WORK } from "../../../../src/limits/limits.ts";
 import { guardedCluster, HttpClient, joinBroker } from "./http-client.ts";
 

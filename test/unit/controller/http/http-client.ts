@@ -5,17 +5,11 @@ import { bytesToHex } from "@noble/hashes/utils.js";
 import { encodeUtf8 } from "../../../../src/base/byte-writer.ts";
 import type { Uuid } from "../../../../src/base/uuid.ts";
 import type { TokenChange } from "../../../../src/controller/api/access-tokens.ts";
-import type {
-  ApiReply,
-  ApiRequest,
-  Consistency,
-  MetadataRead,
-  Precondition,
-  WriteApi,
-} from "../../../../src/controller/api/api.ts";
-import type { ReadResult } from "../../../../src/controller/api/read-result.ts";
+import type { Consistency, Precondition, WriteApi } from "../../../../src/controller/api/api.ts";
 import type { RequestIdentity } from "../../../../src/controller/api/request-identity.ts";
+import type { ApiReply, ApiRequest } from "../../../../src/controller/call-table.ts";
 import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
+import type { MetadataRead, ReadResult } from "../../../../src/controller/http/read-table.ts";
 import type { RequestInit } from "../../../../src/protocol/apis.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import type { Creation } from "../../state/acls/acls.ts";

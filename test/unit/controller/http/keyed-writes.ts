@@ -1,8 +1,8 @@
 /** Changes with idempotency keys, and a cluster for them. */
 
-import type { ApiReply, ApiRequest } from "../../../../src/controller/api/api.ts";
 import type { Idempotency } from "../../../../src/controller/api/idempotency.ts";
 import type { LogRecordJson } from "../../../../src/controller/api/log-record.ts";
+import type { ApiReply, ApiRequest } from "../../../../src/controller/call-table.ts";
 import type { Cluster } from "../../../harness/controller/cluster.ts";
 import { creation, heartbeat, registration } from "../kafka/requests.ts";
 import { guardedCluster, HttpClient } from "./http-client.ts";

@@ -1,8 +1,12 @@
 import { expect, test, vi } from "vitest";
 import { complete } from "../../../../src/base/steps.ts";
-import type { Consistency, MetadataRead } from "../../../../src/controller/api/api.ts";
-import type { ReadResult } from "../../../../src/controller/api/read-result.ts";
-import { isCacheable, ResultCache } from "../../../../src/controller/http/result-cache.ts";
+import type { Consistency } from "../../../../src/controller/api/api.ts";
+import {
+  type MetadataRead,
+  type ReadResult,
+  readEntryOf,
+} from "../../../../src/controller/http/read-table.ts";
+import { ResultCache } from "../../../../src/controller/http/result-cache.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 
 const ALICE = {
@@ -88,6 +92,7 @@ test("A principal and a host that contain spaces do not get the cached result of
 
 test("Reads that depend on more than the committed state are not cacheable", () => {
   const page = { after: null, limit: 1 };
+  const isCacheable = (read: MetadataRead) => readEntryOf(read).isCached === true;
   expect(isCacheable(TOPICS)).toBe(true);
   expect(isCacheable({ what: "quorum" })).toBe(false);
   expect(isCacheable({ what: "access-tokens", page })).toBe(false);

@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import type { Steps } from "../../../../src/base/steps.ts";
-import type { ApiRequest } from "../../../../src/controller/api/api.ts";
+import type { ApiRequest } from "../../../../src/controller/call-table.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 
 const READ = { kind: "read", sender: null, read: { what: "cluster" } } as const;

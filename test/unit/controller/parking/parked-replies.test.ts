@@ -1,10 +1,10 @@
 /** When the gateway relies on the replies of parked controllers. */
 
 import { expect, test } from "vitest";
-import type { ApiReply } from "../../../../src/controller/api/api.ts";
 import { ParkedReplies } from "../../../../src/controller/api/parked.ts";
+import type { ApiReply } from "../../../../src/controller/call-table.ts";
 
-const REFUSAL: ApiReply = { kind: "unauthenticated", message: "unknown" };
+const REFUSAL = { kind: "unauthenticated", message: "unknown" } as const;
 
 function parkedIn(epoch: number): ApiReply {
   const parked = { voterIds: [1, 2, 3], reply: REFUSAL };

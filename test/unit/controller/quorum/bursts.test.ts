@@ -1,7 +1,7 @@
 /** Events that a controller handles together. */
 
 import { expect, test } from "vitest";
-import type { ApiRequest } from "../../../../src/controller/api/api.ts";
+import type { ApiRequest } from "../../../../src/controller/call-table.ts";
 import type { NodeEvent } from "../../../../src/controller/node-event.ts";
 import { MAX_BATCH_SIZE } from "../../../../workers/controller/event-batching.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";

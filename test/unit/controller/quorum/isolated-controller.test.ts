@@ -1,7 +1,8 @@
 /** A controller that has lost contact with the quorum soon stops accepting access tokens. */
 
 import { beforeEach, describe, expect, it } from "vitest";
-import type { ApiReply, Consistency } from "../../../../src/controller/api/api.ts";
+import type { Consistency } from "../../../../src/controller/api/api.ts";
+import type { ApiReply } from "../../../../src/controller/call-table.ts";
 import type { NodeEvent } from "../../../../src/controller/node-event.ts";
 import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { Cluster } from "../../../harness/controller/cluster.ts";

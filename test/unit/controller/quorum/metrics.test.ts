@@ -1,9 +1,9 @@
 /** The metrics of controllers, in any state, and the permission to read them. */
 
 import { describe, expect, it } from "vitest";
-import type { ApiReply } from "../../../../src/controller/api/api.ts";
 import type { ControllerFacts } from "../../../../src/controller/api/controller-facts.ts";
 import type { RequestIdentity } from "../../../../src/controller/api/request-identity.ts";
+import type { ApiReply } from "../../../../src/controller/call-table.ts";
 import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
 import { readMetrics } from "../../../../src/controller/read-metrics.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";

@@ -3,7 +3,8 @@
 import { expect, test } from "vitest";
 import { complete } from "../../../../src/base/steps.ts";
 import type { Page } from "../../../../src/controller/api/api.ts";
-import { readAcls } from "../../../../src/controller/reads/read-lists.ts";
+import type { ReadContext } from "../../../../src/controller/reads/read-entry.ts";
+import { listReads } from "../../../../src/controller/reads/read-lists.ts";
 import { PatternType } from "../../../../src/protocol/acl-vocabulary.ts";
 import { filterOf } from "../../../../src/state/acls/acl-filter.ts";
 import { acl, aclFilter, stateWithAcls } from "../../state/acls/acls.ts";
@@ -19,11 +20,11 @@ const view = stateWithAcls([
 function namesOnPages(changes: Parameters<typeof aclFilter>[0]): string[] {
   const names: string[] = [];
   let after: string | null = null;
+  const context = { authorizerEnabled: true } as ReadContext;
   do {
     const filter = filterOf(aclFilter(changes));
     const page: Page = { after, limit: 1 };
-    const result = complete(readAcls(view, { filter, page, disabled: false }));
-    if (result.what !== "acls") throw new Error("not a page of ACLs");
+    const result = complete(listReads.acls.run(view, { filter, page }, context));
     names.push(...result.acls.map(({ resourceName }) => resourceName));
     after = result.next;
   } while (after !== null);

@@ -1,7 +1,8 @@
 /** Delegation tokens in requests of the gateway, which identify them by id. */
 
 import { beforeEach, expect, test } from "vitest";
-import type { ApiReply, ApiRequest, Page } from "../../../../src/controller/api/api.ts";
+import type { Page } from "../../../../src/controller/api/api.ts";
+import type { ApiReply, ApiRequest } from "../../../../src/controller/call-table.ts";
 import type { ResponseOf } from "../../../../src/protocol/apis.ts";
 import type { Cluster } from "../../../harness/controller/cluster.ts";
 import { guardedCluster, HttpClient, verdict } from "../http/http-client.ts";

@@ -1,8 +1,9 @@
 /** Creating the cluster: all controllers get the same format document, and an interrupted creation can be finished. */
+
 import { beforeEach, expect, test } from "vitest";
 import { isUuid } from "../../../../src/base/uuid.ts";
-import type { ApiReply, ApiRequest } from "../../../../src/controller/api/api.ts";
 import type { FormatDocument } from "../../../../src/controller/api/format-document.ts";
+import type { ApiReply, ApiRequest } from "../../../../src/controller/call-table.ts";
 import { resolveLevels } from "../../../../src/controller/formatting.ts";
 import { createApp } from "../../../../workers/gateway/app.ts";
 import type { ControllerDirectory } from "../../../../workers/gateway/quorum/controller-directory.ts";

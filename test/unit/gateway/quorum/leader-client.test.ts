@@ -1,7 +1,8 @@
 /** How a call finds the active controller, its time limits, and the outcome when a reply is lost. */
+
 import { beforeEach, expect, test } from "vitest";
-import type { ApiReply, ApiRequest } from "../../../../src/controller/api/api.ts";
 import { PARKED } from "../../../../src/controller/api/parked.ts";
+import type { ApiReply, ApiRequest } from "../../../../src/controller/call-table.ts";
 import type { Timers } from "../../../../workers/gateway/http/timers.ts";
 import {
   type LeaderCache,

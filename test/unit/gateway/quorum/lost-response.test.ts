@@ -2,8 +2,9 @@
  * Applied changes are never reported as failed when the response is lost or the request rate, a permission or a token ends
  * in the meantime.
  */
+
 import { expect, test } from "vitest";
-import type { ApiReply, ApiRequest } from "../../../../src/controller/api/api.ts";
+import type { ApiReply, ApiRequest } from "../../../../src/controller/call-table.ts";
 import { LiveGateway } from "../live-gateway.ts";
 
 const CONFIG = "/broker-configs/log.retention.ms";

@@ -1,6 +1,7 @@
 /** The metadata image as a stream. */
+
 import { beforeEach, expect, test } from "vitest";
-import type { ApiReply, ApiRequest } from "../../../../src/controller/api/api.ts";
+import type { ApiReply, ApiRequest } from "../../../../src/controller/call-table.ts";
 import { LiveGateway, WITH_AUTHORIZER } from "../live-gateway.ts";
 
 class CountingGateway extends LiveGateway {

@@ -5,7 +5,9 @@ import { expect, test } from "vitest";
 import { Prng } from "../../../../src/base/prng.ts";
 import { complete, mapSteps } from "../../../../src/base/steps.ts";
 import { DEFAULT_UNITS } from "../../../../src/base/work-budget.ts";
-import { readAcls } from "../../../../src/controller/reads/read-lists.ts";
+import type { Page } from "../../../../src/controller/api/api.ts";
+import type { ReadContext } from "../../../../src/controller/reads/read-entry.ts";
+import { listReads } from "../../../../src/controller/reads/read-lists.ts";
 import {
   AclOperation,
   PatternType,
@@ -122,12 +124,12 @@ test("all pages of the ACLs of one pattern together cost about one pass", () => 
   const ids = new Set<string>();
   let total = 0;
   let after: string | null = null;
+  const context = { authorizerEnabled: true } as ReadContext;
   do {
-    const read = { filter, page: { after, limit: 250 } as const, disabled: false } as Parameters<
-      typeof readAcls
-    >[1];
-    const { result, units } = countedWork(principals, (view) => readAcls(view, read));
-    if (result.what !== "acls") throw new Error("not a page of ACLs");
+    const page: Page = { after, limit: 250 };
+    const { result, units } = countedWork(principals, (view) =>
+      listReads.acls.run(view, { filter, page }, context),
+    );
     for (const { id } of result.acls) ids.add(id);
     total += units;
     after = result.next;

@@ -147,7 +147,9 @@ const transfer = route({
   permission: ALTER_CLUSTER,
   noIdempotencyReason: "A transfer to the leader changes nothing, so the request can be repeated.",
   async handle(call) {
-    const reply = await call.quorumClient.transferLeadership(call.body.controller_id);
+    const reply = await call.quorumClient.call("transfer-leadership", {
+      controllerId: call.body.controller_id,
+    });
     requireDone(reply);
     return call.ok({
       ...call.links.singleton("KafkaQuorumLeader", "quorum/leader"),

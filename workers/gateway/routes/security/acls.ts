@@ -90,7 +90,7 @@ function aclJson(links: Links, clusterId: string, acl: Omit<AclState, "id">) {
     permission: nameOf(Permission, acl.permissionType),
   };
   const self = `${links.url([], "acls")}?${new URLSearchParams(names)}`;
-  return { kind: "KafkaAcl", metadata: { self }, cluster_id: clusterId, ...names };
+  return { kind: "KafkaAcl" as const, metadata: { self }, cluster_id: clusterId, ...names };
 }
 
 const search = route({
@@ -195,7 +195,7 @@ const createMany = route({
         const facts = errorFacts(errorName(errorCode), errorMessage);
         return { index, error_code: facts.errorCode, message: facts.message };
       });
-      return call.context.json({ failures }, 207);
+      return call.multiStatus({ failures });
     }
     return call.context.body(null, 201, { Location: call.links.url([], "acls") });
   },

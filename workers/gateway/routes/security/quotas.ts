@@ -39,7 +39,7 @@ const list = route({
     const read = { what: "quotas", page: pageOf(call.query) } as const;
     const { quotas, next } = await call.quorumClient.read(read);
     const data = quotas.map((quota) => ({
-      kind: "KafkaClientQuota",
+      kind: "KafkaClientQuota" as const,
       cluster_id: call.clusterId,
       entity: Object.fromEntries(quota.entity.map((part) => [part.entityType, part.entityName])),
       quota_name: quota.key,

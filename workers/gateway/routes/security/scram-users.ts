@@ -9,6 +9,7 @@ import {
   type ScramMechanism,
   saltedBytes,
   saltPassword,
+  scramMechanismName,
   scramMechanismNumber,
 } from "../../auth/scram.ts";
 import { badRequest, HttpError, notFound, requireNoError } from "../../http/kafka-error.ts";
@@ -30,7 +31,7 @@ const userName = v.pipe(text(1000), v.description("The name of a user."));
 const mechanism = oneOf(SCRAM_MECHANISMS);
 
 function credentialJson(call: Call<unknown, unknown, unknown>, credential: ScramCredentialFacts) {
-  const name = SCRAM_MECHANISMS[credential.mechanism - 1] ?? "";
+  const name = scramMechanismName(credential.mechanism);
   const item = call.links.item("KafkaScramCredential", [["scram-users", credential.name]]);
   return {
     ...item,
@@ -118,11 +119,11 @@ const getOne = route({
   },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
-    const { user_name: name, mechanism: mechanismName } = call.params;
-    const number = scramMechanismNumber(mechanismName);
+    const { user_name: name, mechanism: scramMechanismName } = call.params;
+    const number = scramMechanismNumber(scramMechanismName);
     const found = (await credentialsOf(call, name)).find((each) => each.mechanism === number);
     if (found === undefined)
-      throw notFound(`User ${name} has no SCRAM credential for ${mechanismName}.`);
+      throw notFound(`User ${name} has no SCRAM credential for ${scramMechanismName}.`);
     return call.ok(credentialJson(call, found));
   },
 });

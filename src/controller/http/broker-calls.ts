@@ -1,0 +1,44 @@
+/** The changes of brokers for which Kafka has no request. */
+
+import { withCause } from "../../protocol/batch-cause.ts";
+import {
+  decideMaintenance,
+  MAINTENANCE_CHANGE,
+  RESTART_ADVICE,
+} from "../../state/brokers/decide-maintenance.ts";
+import type { ApiFailure } from "../api/api.ts";
+import { alterCluster } from "../reads/read-permissions.ts";
+import { CHANGE_TIMEOUT_MS, changeCall, withReply } from "./gateway-change.ts";
+
+export const brokerCalls = {
+  /** Enables or disables the maintenance of a broker. */
+  "change-maintenance": changeCall({
+    input: { change: MAINTENANCE_CHANGE },
+    reply: "maintenance-changed",
+    name: ({ change }) => (change.what === "enable" ? "EnableMaintenance" : "DisableMaintenance"),
+    resources: ({ change }) => [`Broker:${change.brokerId}`],
+    permission: alterCluster,
+    *decide({ change }, { parts, active, cause, nowMs }) {
+      const { metadata, sessions, apachePeers } = active.scope;
+      const decision = yield* decideMaintenance(change, metadata.view(), {
+        mixedQuorum: apachePeers.isMixed ? apachePeers.description : null,
+        isOverdue: (broker) => sessions.isOverdue(broker, nowMs),
+      });
+      // The check can take many events.
+      const decidedMs = parts.scheduler.nowMs;
+      return {
+        ...withReply(withCause(decision, cause), (broker) => ({ broker })),
+        deadlineMs: decidedMs + CHANGE_TIMEOUT_MS,
+        onAppended: () => active.continueMaintenance(decidedMs),
+      };
+    },
+    underApache: {
+      // Not an error that clients retry: a Quorate leader of this quorum would refuse a reservation too.
+      reply: (): ApiFailure => ({
+        kind: "refused",
+        error: "POLICY_VIOLATION",
+        message: `The active controller is an Apache controller, which ignores a maintenance. ${RESTART_ADVICE}`,
+      }),
+    },
+  }),
+};

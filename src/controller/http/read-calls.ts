@@ -1,0 +1,49 @@
+/** The calls that read the metadata and the log, or only check the sender. `ApiReads` executes them. */
+
+import type { ResultReply } from "../api/api.ts";
+import { LOG_READ, type LogReply } from "../reads/read-log.ts";
+import type { Scheduler } from "../scheduling/scheduler.ts";
+import { type ApiReads, AUTHENTICATE_INPUT, type Authenticated, READ_INPUT } from "./api-reads.ts";
+import { gatewayCall, SENDER_OR_GATEWAY, type Send } from "./call-entry.ts";
+import { type ReadResult, readEntryOf } from "./read-table.ts";
+
+interface ReaderParts {
+  readonly reads: ApiReads;
+  readonly scheduler: Scheduler;
+}
+
+export const readCalls = {
+  /** Committed metadata, from the active controller unless `consistency` permits others. */
+  read: gatewayCall({
+    input: READ_INPUT,
+    checkRelayed(request) {
+      if (request.sender !== null || !readEntryOf(request.read).revealsSecrets) return request;
+      throw new Error(`The read ${request.read.what} needs a sender`);
+    },
+    servedBy: "member",
+    hasLargeReply: true,
+    provesToken: true,
+    execute({ reads, scheduler }: ReaderParts, request, reply: Send<ResultReply<ReadResult>>) {
+      scheduler.whenApplied((nowMs) => reads.read(request, nowMs, reply));
+    },
+  }),
+  /** The committed log from `fromOffset`. */
+  log: gatewayCall({
+    input: { sender: SENDER_OR_GATEWAY, ...LOG_READ },
+    servedBy: "reader",
+    hasLargeReply: true,
+    provesToken: true,
+    execute({ reads, scheduler }: ReaderParts, request, reply: Send<LogReply>) {
+      scheduler.whenApplied((nowMs) => reads.log.read(request, nowMs, reply));
+    },
+  }),
+  /** Authenticates the sender and checks a permission. */
+  authenticate: gatewayCall({
+    input: AUTHENTICATE_INPUT,
+    servedBy: "reader",
+    provesToken: true,
+    execute({ reads, scheduler }: ReaderParts, request, reply: Send<Authenticated>) {
+      scheduler.whenApplied((nowMs) => reads.authenticate(request, nowMs, reply));
+    },
+  }),
+};
