@@ -70,6 +70,12 @@ const CHECKS: readonly Step[] = [
     run: (trial) => trial.fenceSilentBroker(),
     advice: `Do not use this deployment: dead brokers would keep their partitions. ${UPDATE}`,
   },
+  {
+    name: "keep an idle broker for 12 s",
+    run: (trial) => trial.idle(),
+    advice:
+      "Repeat the test. If this step fails again, set quorate.broker.silence.hold.ms=0, which keeps a sole controller awake, and report a bug.",
+  },
 ];
 
 export function addSmokeTestCommand(program: Command): void {

@@ -27,9 +27,15 @@ const PROPERTIES = {
   "broker.session.timeout.ms": "9000",
   // The simulated broker reconnects more slowly than a real one, and must not be mistaken for crashed.
   "quorate.broker.disconnect.grace.ms": "0",
+  // The deployment may have an authorizer, and other administrators.
+  "super.users": "User:admin",
 };
 /** Longer than a session, and than the check of the stored data that follows each start. */
 const KEEP_MS = 15_000;
+/** Longer than the time between two alarms of a sleeping controller. */
+const IDLE_MS = 12_000;
+/** Enough for several round trips of a slow link, and less than the time after which an alarm would hide a lost wake. */
+const BROKER_TIMEOUT_MS = 5000;
 const TIMEOUT_MS = 30_000;
 const POLL_MS = 250;
 const HEARTBEAT_INTERVAL_MS = 1000;
@@ -48,6 +54,7 @@ export class Trial {
   readonly #bridgedBroker = new AbortController();
   #client: QuorateClient;
   #bridge: Bridge | undefined;
+  #broker: DemoBroker | undefined;
   /** The last problem of the bridge or of a heartbeat. It explains a step that times out. */
   #brokerProblem = "";
 
@@ -105,7 +112,13 @@ export class Trial {
       },
     });
     const identity = { brokerId: BRIDGED_BROKER_ID, rack: "a", clusterId: quorum.cluster_id };
-    const broker = new DemoBroker({ ...identity, controllerPorts, isSilent: () => false });
+    const broker = new DemoBroker({
+      ...identity,
+      controllerPorts,
+      isSilent: () => false,
+      timeoutMs: BROKER_TIMEOUT_MS,
+    });
+    this.#broker = broker;
     void broker.run(this.#bridgedBroker.signal);
     await this.#until("The broker has not joined", async () => broker.isActive);
   }
@@ -165,6 +178,16 @@ export class Trial {
     await this.#until("A broker without heartbeats is still unfenced", isFenced);
     await this.#requireUnfenced(BRIDGED_BROKER_ID);
     await this.#client.gateway.isReady();
+  }
+
+  /** A sole voter sleeps now, and only the messages of the bridge end its waiting fetches. Among several, an election may interrupt the broker. */
+  async idle(): Promise<void> {
+    const connectionCount = this.#broker?.connectionCount;
+    await wait(IDLE_MS);
+    const { voters } = (await this.#client.quorum.get()).value;
+    if (voters.length === 1 && this.#broker?.connectionCount !== connectionCount)
+      throw new Error(`The broker has lost its connection. ${this.#brokerProblem}`);
+    await this.#requireUnfenced(BRIDGED_BROKER_ID);
   }
 
   async stopBrokers(): Promise<void> {

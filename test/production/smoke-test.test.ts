@@ -1,6 +1,7 @@
 /** `quorate smoke-test` against a deployment that works, and against one that does not. */
 
 import { test } from "vitest";
+import { STANDARD_AUTHORIZER } from "../../src/controller/config/controller-config.ts";
 import type { Platform } from "../harness/production/platform.ts";
 import { platformOf, runCommand } from "./hosted-cluster.ts";
 
@@ -32,6 +33,7 @@ test.concurrent("prints each step with its latency, removes its cluster, and lea
     "ok      restart the controllers",
     "ok      keep both brokers for 15 s",
     "ok      fence a silent broker",
+    "ok      keep an idle broker for 12 s",
     "ok      remove the cluster",
     "The deployment works.",
     "",
@@ -87,4 +89,11 @@ test.concurrent("names the token when the deployment refuses it", async (context
     .expect([status, stderr])
     .toEqual([77, context.expect.stringContaining("Check the variable BOOTSTRAP_TOKEN")]);
   context.expect(stdout).toMatch(/\nFAILED {2}create a temporary cluster +\d+ ms\n$/);
+});
+
+test.concurrent("passes with one distant controller, an authorizer and other super users", async (context) => {
+  const properties = { "authorizer.class.name": STANDARD_AUTHORIZER, "super.users": "User:ops" };
+  const platform = await platformOf(context, { controllerCount: 1, properties });
+  await platform.setConditions({ oneWayMs: { "0-1": 200 } });
+  context.expect(await smokeTest(platform)).toMatchObject({ status: 0, stderr: "" });
 });

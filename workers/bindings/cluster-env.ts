@@ -8,7 +8,7 @@ import {
   type RegistryRpc,
 } from "./cluster-record.ts";
 import type { Env } from "./env.ts";
-import { controllerIds, placementOf } from "./placement.ts";
+import { controllerIds, stubOptions } from "./placement.ts";
 import { learnVoters } from "./voter-view.ts";
 
 /** Above the time for two deliveries of a record, and below the 10 s after which the client repeats a request. */
@@ -58,6 +58,6 @@ function registryObject<T>(env: Env, name: string, controllerIndex: number): T {
   const deployment = env.CLUSTER?.deployment ?? env;
   if (deployment.REGISTRY === undefined) throw new Error("Cannot call the registry: no binding");
   const ids = controllerIds(deployment);
-  const placement = placementOf(deployment, ids[controllerIndex] ?? ids[0] ?? 0);
-  return deployment.REGISTRY.getByName(name, placement) as T;
+  const options = stubOptions(deployment, ids[controllerIndex] ?? ids[0] ?? 0);
+  return deployment.REGISTRY.getByName(name, options) as T;
 }

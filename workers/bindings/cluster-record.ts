@@ -85,7 +85,7 @@ export interface RegistryRpc {
 }
 
 /** The RPC methods of the object with a copy of the active records, which gateways read while the registry is down. */
-export interface RegistryCopyRpc extends Pick<RegistryRpc, "find"> {
+export interface RegistryCopyRpc extends Pick<RegistryRpc, "lookUp"> {
   /** Stores an active record, and removes any other. */
   copy(record: ClusterRecord): Promise<void>;
 }

@@ -7,7 +7,7 @@ import { type ControllerStub, clusterKeyOf, type Env, isControllerId } from "./e
 
 import { hostFaultsOf } from "./host-faults.ts";
 import { knownControllers } from "./known-controllers.ts";
-import { controllerIds, homeOf, placementOf } from "./placement.ts";
+import { controllerIds, homeOf, stubOptions } from "./placement.ts";
 import { newestVoterIds } from "./voter-view.ts";
 
 /** The name of a controller's Durable Object. */
@@ -34,16 +34,14 @@ export function objectName(env: Env, name: string): string {
   return key === "" ? name : `${key}/${name}`;
 }
 
-/** The Durable Object of a controller in this process or on Cloudflare. Any call can create it, so every stub has a placement. */
+/** The Durable Object of a controller in this process or on Cloudflare. */
 export function localController(
   env: Env,
   controllerId: number,
   region?: string,
 ): DurableObjectStub {
   const name = objectName(env, controllerName(controllerId));
-  // Every caller retries itself, or turns to another controller. The platform's five attempts would multiply the calls and hide a failure.
-  const options = { ...placementOf(env, controllerId, region), retry: { maxRetries: 0 } };
-  return namespaceOf(env, controllerId).getByName(name, options);
+  return namespaceOf(env, controllerId).getByName(name, stubOptions(env, controllerId, region));
 }
 
 /** The Durable Objects of the Worker that runs a controller. */

@@ -72,6 +72,14 @@ export function placementOf(
   return locationHint && { locationHint };
 }
 
+/**
+ * The options of every stub. Any call can create an object, so each has a placement. Callers retry themselves, or turn to another
+ * object: the platform's five attempts would multiply their calls, and hide a failure.
+ */
+export function stubOptions(vars: DeploymentVars, controllerId: number, region?: string) {
+  return { ...placementOf(vars, controllerId, region), retry: { maxRetries: 0 } };
+}
+
 /** The error message for variables with which no cluster must be created; null for valid ones. */
 export function deploymentProblem(vars: DeploymentVars): string | null {
   if (!isCount(Number(vars.CONTROLLER_COUNT ?? DEFAULT_COUNT))) {

@@ -6,7 +6,7 @@ import { UNFORMATTED_MEMBER } from "../../src/controller/api/controller-facts.ts
 import type { RecordRpc } from "../bindings/cluster-record.ts";
 import { controllerStub, namespaceOf, objectName } from "../bindings/controller-stub.ts";
 import type { Env } from "../bindings/env.ts";
-import { controllerIds, placementOf } from "../bindings/placement.ts";
+import { controllerIds, stubOptions } from "../bindings/placement.ts";
 
 const OBJECT_NAME = "added-controllers";
 const KEY = "ids";
@@ -53,7 +53,7 @@ export function listOf(env: Env): AddedControllersRpc & RecordRpc {
   const [firstId = 0] = controllerIds(env);
   const stub = namespaceOf(env, firstId).getByName(
     objectName(env, OBJECT_NAME),
-    placementOf(env, firstId),
+    stubOptions(env, firstId),
   );
   return stub as unknown as AddedControllersRpc & RecordRpc;
 }

@@ -124,15 +124,15 @@ export class ControllerObject
   }
 
   override webSocketMessage(socket: WebSocket, data: ArrayBuffer | string): void {
-    this.#sockets.listenerOf(socket)?.onMessage(data);
+    this.#sockets.onMessage(socket, data);
   }
 
   override webSocketClose(socket: WebSocket, code: number): void {
-    this.#sockets.listenerOf(socket)?.onClose(code);
+    this.#sockets.onClose(socket, code);
   }
 
   override webSocketError(socket: WebSocket): void {
-    this.#sockets.listenerOf(socket)?.onClose();
+    this.#sockets.onClose(socket);
   }
 
   /** Accepts a Kafka connection over TCP. */

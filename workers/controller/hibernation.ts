@@ -11,6 +11,8 @@ export const WAKE_AFTER_MS = 505;
 
 /** A close code of RFC 6455's registry. */
 const SERVICE_RESTART = 1012;
+/** Twice the messages of the largest request, which can be on its way when its connection is closed. */
+const MAX_LATE_MESSAGES = 4096;
 
 /** Whether the request on one connection can wake the controller. A bridge sends one request at a time. */
 export class WakeRequest {
@@ -64,6 +66,7 @@ export interface SocketListener {
 export class HibernatableSockets {
   readonly #ctx: DurableObjectState;
   readonly #listeners = new WeakMap<WebSocket, SocketListener>();
+  readonly #lateMessages = new WeakMap<WebSocket, number>();
 
   /** Closes the sockets of an earlier instance. Their state was in its memory, so for their brokers an eviction is a restart. */
   constructor(ctx: DurableObjectState) {
@@ -82,8 +85,19 @@ export class HibernatableSockets {
     this.#listeners.set(socket, listener);
   }
 
-  /** Undefined for a socket of an earlier instance. */
-  listenerOf(socket: WebSocket): SocketListener | undefined {
-    return this.#listeners.get(socket);
+  onMessage(socket: WebSocket, data: unknown): void {
+    if (socket.readyState === WebSocket.OPEN) {
+      this.#listeners.get(socket)?.onMessage(data);
+      return;
+    }
+    // The platform reads a closed socket until its client closes it too, even after the client's token is revoked. Only the end of
+    // the object stops that.
+    const count = (this.#lateMessages.get(socket) ?? 0) + 1;
+    this.#lateMessages.set(socket, count);
+    if (count > MAX_LATE_MESSAGES) this.#ctx.abort("A client keeps sending on a closed WebSocket");
+  }
+
+  onClose(socket: WebSocket, code?: number): void {
+    this.#listeners.get(socket)?.onClose(code);
   }
 }

@@ -16,8 +16,9 @@ import { realTimers, type Timers, wait, withDeadline } from "../gateway/http/tim
 
 const MAX_CLUSTERS = 1000;
 const FRESH_MS = 60_000;
-/** For one call, and for the wait of a request for its turn. */
 const TIMEOUT_MS = 2000;
+/** How long a request waits for its turn: until the copy has replied in place of a registry that hangs. */
+const MAX_WAIT_MS = 2 * TIMEOUT_MS;
 /** A request polls for the lookup of another one, because the platform ends a request that waits for no event of its own. */
 const POLL_MS = 50;
 /** The key of the rate that all unlisted names share. */
@@ -68,7 +69,7 @@ export class ClusterResolver {
     const isFresh = !known.env.CLUSTER?.isStale && Math.abs(nowMs - known.checkedMs) < FRESH_MS;
     if ((isFresh && !confirms) || this.#rate.take(name, nowMs) > 0) return known.env;
     known.checkedMs = nowMs;
-    return this.#lookUp(name).catch(() => known.env);
+    return keptAlive(this.#askRegistry(name).catch(() => known.env));
   }
 
   /** Returns the bindings for the newest known record with this name. */
@@ -89,11 +90,11 @@ export class ClusterResolver {
   /** Only a lookup that begins after the request shows that a name is vacant, so a new cluster is found at once everywhere. */
   async #find(name: string): Promise<Env> {
     const earlierLookups = this.#startedLookups;
-    for (let waitedMs = 0; waitedMs <= TIMEOUT_MS; waitedMs += POLL_MS) {
+    for (let waitedMs = 0; waitedMs <= MAX_WAIT_MS; waitedMs += POLL_MS) {
       const isListed = this.#listing.names.has(name);
       if (!isListed && this.#listing.lookup > earlierLookups) return this.vacant;
       if (this.#rate.take(isListed ? name : UNLISTED, this.#timers.nowMs()) === 0)
-        return this.#lookUp(name).catch(() => this.#readCopy(name));
+        return keptAlive(this.#askRegistry(name).catch(() => this.#askCopy(name)));
       await wait(this.#timers, POLL_MS);
       const learned = this.#entries.get(name);
       if (learned !== undefined) return learned.env;
@@ -101,20 +102,12 @@ export class ClusterResolver {
     throw new Error("no lookup has succeeded");
   }
 
-  #lookUp(name: string): Promise<Env> {
-    const lookup = withDeadline(this.#timers, TIMEOUT_MS, this.#askRegistry(name));
-    // Other requests wait for the result, so it must arrive even if the client of this one disconnects.
-    executionContext.waitUntil?.(lookup.catch(() => undefined));
-    return lookup;
-  }
-
   async #askRegistry(name: string): Promise<Env> {
     const lookup = ++this.#startedLookups;
     const known = this.#entries.get(name);
     const before = this.#listing;
-    const { record, version, names } = await registryOf(this.deployment).lookUp(
-      name,
-      before.version,
+    const { record, version, names } = await this.#timed(
+      registryOf(this.deployment).lookUp(name, before.version),
     );
     if (lookup > this.#listing.lookup)
       this.#listing = { version, names: names === null ? before.names : new Set(names), lookup };
@@ -123,13 +116,24 @@ export class ClusterResolver {
     return this.vacant;
   }
 
-  /** The copy can lack a new cluster, so it cannot show that a name is vacant. */
-  async #readCopy(name: string): Promise<Env> {
-    const found = registryCopyOf(this.deployment).find(name);
-    const record = await withDeadline(this.#timers, TIMEOUT_MS, found);
+  /** The copy can lack a new cluster, so it gives real names their own rate, but cannot show that a name is vacant. */
+  async #askCopy(name: string): Promise<Env> {
+    const { record, names } = await this.#timed(registryCopyOf(this.deployment).lookUp(name, -1));
+    const listed = new Set([...this.#listing.names, ...(names ?? [])]);
+    this.#listing = { ...this.#listing, names: listed, version: -1 };
     if (record === null) throw new Error("the copy of the registry lacks the name");
     return this.learn(record);
   }
+
+  #timed<T>(call: Promise<T>): Promise<T> {
+    return withDeadline(this.#timers, TIMEOUT_MS, call);
+  }
+}
+
+/** Other requests wait for the result of a lookup, so it must arrive even if the client of this one disconnects. */
+function keptAlive(lookup: Promise<Env>): Promise<Env> {
+  executionContext.waitUntil?.(lookup.catch(() => undefined));
+  return lookup;
 }
 
 let resolver: ClusterResolver | undefined;

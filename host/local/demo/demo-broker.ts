@@ -16,12 +16,14 @@ export interface DemoBrokerOptions {
   readonly controllerPorts: readonly number[];
   /** While this is true the broker sends nothing. */
   readonly isSilent: () => boolean;
+  /** For a heartbeat and a fetch together, with a new connection and a registration if they are needed. Default: 2 s. */
+  readonly timeoutMs?: number;
 }
 
 const FETCH_WAIT_MS = 250;
 const PAUSE_MS = 50;
 const RETRY_MS = 200;
-const REQUEST_TIMEOUT_MS = 2000;
+const TIMEOUT_MS = 2000;
 /** The newest version that lists an ISR without broker epochs. */
 const ALTER_PARTITION_VERSION = 2;
 
@@ -42,6 +44,11 @@ export class DemoBroker {
     return !this.#isFenced && !this.#options.isSilent();
   }
 
+  /** Grows with each failure. */
+  get connectionCount(): number {
+    return this.#connectionCount;
+  }
+
   /** Whether the broker has joined, and is not active now. */
   get isMissing(): boolean {
     return this.#brokerEpoch !== null && !this.isActive;
@@ -55,7 +62,10 @@ export class DemoBroker {
   /** Runs until the signal aborts. After any failure it tries the next controller. */
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      const timeout = setTimeout(() => this.#connection?.close(), REQUEST_TIMEOUT_MS);
+      const timeout = setTimeout(
+        () => this.#connection?.close(),
+        this.#options.timeoutMs ?? TIMEOUT_MS,
+      );
       try {
         if (this.#options.isSilent()) this.#isFenced = true;
         else await this.#contactController();

@@ -65,8 +65,9 @@ export class BrokerMonitor {
     return this.#scope.detector.canSleep(this.#scope.metadata.view(), nowMs);
   }
 
-  /** Unlike a pause, a sleep has missed no heartbeat, so the sessions continue. Only a pause can delay its end beyond the limit. */
+  /** Unlike after a pause, the sessions continue. A short pause during the sleep begins a hold, which the waiting heartbeats end. */
   onSleepEnd(nowMs: number): void {
+    this.#scope.detector.wokenMs = nowMs;
     if (nowMs - this.#nextCheckMs <= MAX_SLEEP_MS) this.#lastRunningMs = nowMs;
   }
 

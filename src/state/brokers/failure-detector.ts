@@ -58,6 +58,8 @@ export class FailureDetector {
   #allSilentMs = NEVER;
   /** The last time at which a registration has ended a hold. */
   #releasedMs = NEVER;
+  /** The end of the last sleep. A silence that is found then may be a stall of this process, with heartbeats waiting to be read. */
+  wokenMs = NEVER;
 
   constructor(config: DetectorConfig, sessions: BrokerSessions) {
     this.#config = config;
@@ -161,9 +163,9 @@ export class FailureDetector {
     return this.#isSilentWithAll(broker) ? "hold-ended" : "session-expired";
   }
 
-  /** True from the start of a hold until the first of its brokers returns, or the last one is fenced. */
+  /** True from the start of a hold, or from its next check after a sleep, until the first of its brokers returns, or the last one is fenced. */
   isAllSilent(view: MetadataView): boolean {
-    if (this.#allSilentMs === NEVER) return false;
+    if (this.#allSilentMs <= this.wokenMs) return false;
     const unfenced = unfencedBrokers(view).filter((broker) => !this.#sessions.isGone(broker));
     return unfenced.length > 0 && unfenced.every((broker) => this.#isSilentWithAll(broker));
   }

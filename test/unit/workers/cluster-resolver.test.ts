@@ -22,7 +22,11 @@ function isolate() {
     await wait(timers, 30);
     return { record, version, names };
   };
-  const getByName = (name: string) => (name === "registry" ? { lookUp } : { find });
+  const readCopy = async (name: string) => ({
+    record: await find(name),
+    names: [...records.keys()],
+  });
+  const getByName = (name: string) => ({ lookUp: name === "registry" ? lookUp : readCopy });
   const env = { REGISTRY: { getByName } } as unknown as Env;
   const resolver = new ClusterResolver(env, timers);
   return {
@@ -81,4 +85,14 @@ test("while the registry is down, its copy serves a cluster, and no name counts 
   expect([await resolve("a"), await resolve("b")]).toEqual(["a", 503]);
   await wait(timers, 120_000);
   expect(await resolve("a")).toBe("a");
+});
+
+test("while the registry is down, invented names do not hide a cluster of its copy", async () => {
+  const { create, resolve, registry } = isolate();
+  create("a");
+  registry.isDown = true;
+  const flood = () => Array.from({ length: 500 }, (_, index) => resolve(`x-${index}`));
+  const [before, real, after] = [flood(), resolve("a"), flood()];
+  expect(await real).toBe("a");
+  expect(new Set(await Promise.all([...before, ...after]))).toEqual(new Set([503]));
 });

@@ -1,0 +1,57 @@
+/** When a sole voter may sleep, and what it concludes when it wakes. */
+
+import { expect, test } from "vitest";
+import { BROKER_IDS, WatchedBrokers } from "./watched-brokers.ts";
+
+const watched = (holdMs = 60_000) =>
+  new WatchedBrokers({ properties: { "quorate.broker.silence.hold.ms": `${holdMs}` } });
+const monitorOf = ({ parts }: WatchedBrokers) => parts.leadership.active!.brokers;
+const canSleep = (brokers: WatchedBrokers) => monitorOf(brokers).canSleep(brokers.cluster.nowMs);
+
+/** No event arrives for a while, and the next one begins with the overdue tick. */
+function sleep(brokers: WatchedBrokers, durationMs: number): void {
+  brokers.cluster.nowMs += durationMs;
+  monitorOf(brokers).onSleepEnd(brokers.cluster.nowMs);
+  brokers.cluster.deliver(1, { kind: "tick" });
+}
+
+test("a controller sleeps only if the hold would outlast the sleep", () => {
+  expect([0, 9999, 10_000].map((holdMs) => canSleep(watched(holdMs)))).toEqual([
+    false,
+    false,
+    true,
+  ]);
+});
+
+test.each([
+  ["stops fetching", (brokers: WatchedBrokers) => brokers.running.delete(101)],
+  ["closes its connections", (brokers: WatchedBrokers) => brokers.disconnect(101, {})],
+])("a controller stays awake from the time when a broker %s until it is fenced", (_, fail) => {
+  const brokers = watched();
+  fail(brokers);
+  brokers.pass(1600);
+  expect(canSleep(brokers)).toBe(false);
+  brokers.pass(9000);
+  expect([brokers.verdicts.at(-1), canSleep(brokers)]).toEqual(["101 session-expired", true]);
+});
+
+test("the hold of brokers that fall silent during a sleep ends as it would without one", () => {
+  const brokers = watched();
+  brokers.running.clear();
+  sleep(brokers, 9000);
+  brokers.pass(59_000);
+  expect(brokers.verdicts).toEqual([]);
+  brokers.pass(2000);
+  expect(brokers.verdicts).toEqual(BROKER_IDS.map((id) => `${id} hold-ended`));
+});
+
+test.each([9500, 120_000])(
+  "a pause of %i ms during a sleep fences no broker, even if a registration is read before their heartbeats",
+  (pauseMs) => {
+    const brokers = watched();
+    sleep(brokers, pauseMs);
+    brokers.register(104);
+    brokers.pass(15_000);
+    expect([brokers.verdicts, brokers.parts.faults.current]).toEqual([[], []]);
+  },
+);
