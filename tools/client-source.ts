@@ -3,7 +3,7 @@
 import { execFileSync } from "node:child_process";
 import { createRequire } from "node:module";
 import { openApiDocument } from "../workers/gateway/docs/openapi.ts";
-import { DEPLOYMENT_ROUTES } from "../workers/registry/deployment-routes.ts";
+import { DEPLOYMENT_ROUTES } from "../workers/gateway/registry/deployment-routes.ts";
 import { recordSource } from "./record-source.ts";
 
 interface Schema {

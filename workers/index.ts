@@ -1,23 +1,33 @@
-// The entry point of the Worker: the web console, the HTTP gateway, the TCP listener of local hosts, and the controllers.
+// The entry point of the Worker. It exports the Durable Objects and the Hono gateway, and on a machine it connects them to their host.
 
 import { env, waitUntil } from "cloudflare:workers";
 import consoleFiles from "#console-files";
 import type { Env } from "./bindings/env.ts";
+import { hostOf } from "./bindings/host.ts";
 import { executionContext } from "./bindings/wait-until.ts";
 import { ControllerObject } from "./controller/controller-object.ts";
-import { KafkaEntrypoint } from "./controller/tcp-listener.ts";
-import { GatewayEntrypoint } from "./gateway-entrypoint.ts";
-import { HostEntrypoint } from "./host-entrypoint.ts";
-import { RegistryObject } from "./registry/registry-object.ts";
-import { storeBackups } from "./scheduled-backup.ts";
-import { createFetchHandler } from "./serve.ts";
-import { consoleOf } from "./serve-console.ts";
+import { storeBackups } from "./gateway/entry/scheduled-backup.ts";
+import { createFetchHandler } from "./gateway/entry/serve.ts";
+import { consoleOf } from "./gateway/entry/serve-console.ts";
+import { RegistryObject } from "./gateway/registry/registry-object.ts";
+import { CallEntrypoint } from "./machine/call-entrypoint.ts";
+import { linkedGateway } from "./machine/controller-link.ts";
+import { dialPeers } from "./machine/dial-peers.ts";
+import { HostEntrypoint } from "./machine/host-entrypoint.ts";
+import { KafkaEntrypoint } from "./machine/tcp-listener.ts";
 
 executionContext.waitUntil = waitUntil;
 
-export { ControllerObject, GatewayEntrypoint, HostEntrypoint, KafkaEntrypoint, RegistryObject };
+const host = hostOf(env);
+if (host.kind === "machine") ControllerObject.connectPeers = dialPeers;
+const gateway =
+  host.kind === "machine-gateway"
+    ? linkedGateway(host)
+    : { hasRegistry: (env as Env).REGISTRY !== undefined };
+
+export { CallEntrypoint, ControllerObject, HostEntrypoint, KafkaEntrypoint, RegistryObject };
 
 export default {
-  fetch: createFetchHandler(consoleOf(consoleFiles), (env as Env).REGISTRY !== undefined),
+  fetch: createFetchHandler(consoleOf(consoleFiles), gateway),
   scheduled: storeBackups,
 } satisfies ExportedHandler<Env>;

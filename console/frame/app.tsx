@@ -22,7 +22,7 @@ import { FaultNotice, FollowerNotice, MomentGuard, OutageNotice } from "./notice
 import { Settings } from "./shortcuts.tsx";
 import { TimeBar } from "./time-bar.tsx";
 
-/** `workers/serve-console.ts` serves the page at the same paths. */
+/** `workers/gateway/entry/serve-console.ts` serves the page at the same paths. */
 const SCREENS = new Map([
   ["/", NowScreen],
   ["/log", LogScreen],

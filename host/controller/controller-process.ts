@@ -1,12 +1,12 @@
 // The workerd process with the controller of `quorate controller`. It has only Unix sockets in a private folder. The host
-// starts and stops the controller through `workers/host-entrypoint.ts`.
+// starts and stops the controller through `workers/machine/host-entrypoint.ts`.
 
 import { type ChildProcess, spawn } from "node:child_process";
 import { type ClientRequest, request } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import type { FormatDocument } from "../../src/controller/api/format-document.ts";
-import { RESIGN_PATH } from "../../workers/bindings/host-paths.ts";
+import { RESIGN_PATH } from "../../workers/machine/host-paths.ts";
 import { dialerConfig } from "../network/dialer/dialer-config.ts";
 import { kafkaService, quoted, workerdConfig } from "../workerd/process-config.ts";
 import type { VoterConditions } from "../workerd/recoveries.ts";
@@ -153,7 +153,7 @@ function configParts(
     services: [dialer.service],
     sockets: [
       socket("host", "http = ()", '(name = "worker", entrypoint = "HostEntrypoint")'),
-      socket("calls", RPC_OVER_HTTP, '(name = "worker", entrypoint = "GatewayEntrypoint")'),
+      socket("calls", RPC_OVER_HTTP, '(name = "worker", entrypoint = "CallEntrypoint")'),
       socket("kafka", "tcp = ()", kafkaService({ controllerId: nodeId, isBehindFront: true })),
     ],
     bindings: [

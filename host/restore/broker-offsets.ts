@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { SECURITY_PROTOCOLS } from "../../src/controller/properties/listeners.ts";
 import type { BrokerState, MetadataView } from "../../src/state/model/metadata-view.ts";
-import { API_VERSIONS_REQUEST } from "../../workers/bindings/dial.ts";
+import { API_VERSIONS_REQUEST } from "../../workers/machine/dial.ts";
 import { addressText } from "../controller/controller-file.ts";
 import { readSecurity } from "../controller/follow/command-config.ts";
 import { call } from "../network/dialer/handshake.ts";

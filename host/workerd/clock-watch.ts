@@ -3,7 +3,7 @@
 
 import { Agent, get, type RequestOptions } from "node:http";
 import { text } from "node:stream/consumers";
-import { CLOCK_PATH } from "../../workers/gateway/http/system-clock.ts";
+import { CLOCK_PATH } from "../../workers/bindings/system-clock.ts";
 
 const INTERVAL_MS = 500;
 /** A shorter standstill, such as that of a leap second, ends sooner than a restart. */

@@ -54,7 +54,6 @@ export function workerdConfig(parts: HostParts): string {
   ];
   const allBindings = [
     ...storage.bindings,
-    '(name = "LOG_LINES_TOGETHER", text = "true")',
     ...[...Object.keys(secrets), LOST_STORAGE, SALVAGED, QUARANTINED_LOGS, IS_STORAGE_COMPLETE].map(
       (name) => `(name = "${name}", fromEnvironment = "${name}")`,
     ),

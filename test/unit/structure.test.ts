@@ -28,8 +28,8 @@ const imports: Graph = new Map(
     .map((file) => [file, new Set(importsOf(file))]),
 );
 
-/** The same graph with each file replaced by its folder. With `depth`, a deeper folder counts as its ancestor of that depth. */
-function folderImports(depth = Number.POSITIVE_INFINITY): Graph {
+/** The same graph with each file replaced by its folder. A folder below `depth` counts as its ancestor of that depth. */
+function folderImports(depth: number): Graph {
   const folderOf = (file: string) => dirname(file).split("/").slice(0, depth).join("/");
   const folders = new Map<string, Set<string>>();
   for (const [file, imported] of imports) {
@@ -65,9 +65,12 @@ test("no file imports itself through other files, not even for types", () => {
   expect(cycleIn(imports)).toEqual([]);
 });
 
-test("no folder imports itself through other folders", () => {
-  expect(cycleIn(folderImports())).toEqual([]);
-});
+test.each([1, 2, 3, 4, 5])(
+  "no folder of depth %i imports itself through other folders",
+  (depth) => {
+    expect(cycleIn(folderImports(depth))).toEqual([]);
+  },
+);
 
 test("no folder has more than 30 source files", () => {
   const folders = Map.groupBy(imports.keys(), dirname);

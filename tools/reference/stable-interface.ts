@@ -1,7 +1,7 @@
 /** The names that docs/reference/compatibility.md promises to keep. `npm run generate -- interface` records them for a release. */
 
 import { openApiDocument } from "../../workers/gateway/docs/openapi.ts";
-import { DEPLOYMENT_ROUTES } from "../../workers/registry/deployment-routes.ts";
+import { DEPLOYMENT_ROUTES } from "../../workers/gateway/registry/deployment-routes.ts";
 import type { Document } from "../client-source.ts";
 import { exampleMetrics } from "./example-scrape.ts";
 import { PROPERTY_NAMES } from "./properties-page.ts";

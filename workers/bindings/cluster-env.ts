@@ -1,6 +1,5 @@
 // The bindings as one cluster sees them. Code that gets them can address only the objects of that cluster.
 
-import { realTimers, withDeadline } from "../gateway/http/timers.ts";
 import {
   type ClusterRecord,
   DEFAULT_CLUSTER,
@@ -9,7 +8,7 @@ import {
 } from "./cluster-record.ts";
 import type { Env } from "./env.ts";
 import { controllerIds, stubOptions } from "./placement.ts";
-import { learnVoters } from "./voter-view.ts";
+import { realTimers, withDeadline } from "./timers.ts";
 
 /** Above the time for two deliveries of a record, and below the 10 s after which the client repeats a request. */
 const REGISTRY_TIMEOUT_MS = 9000;
@@ -21,7 +20,7 @@ export function clusterEnv(deployment: Env, record: ClusterRecord | null): Env {
   // Brokers know the secret of delegation tokens, so clusters must not share it.
   const { DELEGATION_TOKEN_SECRET_KEY: _, ...shared } = deployment;
   const isDefault = record.name === DEFAULT_CLUSTER;
-  const env: Env = {
+  return {
     ...(isDefault ? deployment : shared),
     CLUSTER,
     CONTROLLER_IDS: record.controllerIds.join(),
@@ -32,9 +31,6 @@ export function clusterEnv(deployment: Env, record: ClusterRecord | null): Env {
       ...record.properties,
     },
   };
-  if (record.voters.length > 0)
-    learnVoters({ endpoints: record.voters, logEnd: { epoch: 0, endOffset: 0 } }, env);
-  return env;
 }
 
 /** A new stub of the registry. The first call creates its object, in the region of the first controller. Calls reject after a timeout. */

@@ -2,8 +2,10 @@
 
 import { logJson } from "../../src/base/log-json.ts";
 import { faultOfError } from "../../src/controller/api/faults.ts";
+import type { ControllerStub } from "./controller-rpc.ts";
 
-import { type ControllerStub, clusterKeyOf, type Env, isControllerId } from "./env.ts";
+import { clusterKeyOf, type Env, isControllerId } from "./env.ts";
+import { hostOf, isCloudflare } from "./host.ts";
 
 import { hostFaultsOf } from "./host-faults.ts";
 import { knownControllers } from "./known-controllers.ts";
@@ -56,13 +58,14 @@ export function namespaceOf(env: Env, controllerId: number): DurableObjectNamesp
 
 /** The ids of the controllers that the gateway calls, ascending. Creates no stub. */
 export function deployedIds(env: Env): readonly number[] {
-  if (env.DIALER !== undefined) return knownControllers(Number(env.CONTROLLER_ID));
+  const host = hostOf(env);
+  if (host.kind === "machine") return knownControllers(host.controllerId);
   return newestVoterIds(env) ?? controllerIds(env);
 }
 
 function hasController(env: Env, controllerId: number): boolean {
-  if (env.CONTROLLER_ID === undefined) return isControllerId(controllerId);
-  return controllerId === Number(env.CONTROLLER_ID);
+  const host = hostOf(env);
+  return "controllerId" in host ? controllerId === host.controllerId : isControllerId(controllerId);
 }
 
 /**
@@ -82,7 +85,7 @@ function observedStub(env: Env, controllerId: number): ControllerStub {
     if (faultOfError(reason) !== null)
       hostFaultsOf(controllerId, clusterKeyOf(env)).onCallFailed(reason, Date.now());
     // If workerd cannot open the database, no code of the object runs. A local host looks the reference up.
-    if (env.LOST_STORAGE !== undefined && reason.startsWith("internal error"))
+    if (!isCloudflare(env) && reason.startsWith("internal error"))
       console.log(logJson({ event: "internal-error", controllerId, reason }));
     throw error;
   };

@@ -4,6 +4,7 @@
 import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
 import type { KnownQuorum } from "../../src/controller/node-event.ts";
 import { compareEnds, type EpochEnd } from "../../src/raft/storage/raft-log.ts";
+import type { Env } from "./env.ts";
 
 export interface VoterView {
   /** The voters and the leader, by ascending id. */
@@ -18,7 +19,7 @@ export interface WithView {
 }
 
 type Known = { readonly view: VoterView; readonly ids: readonly number[] };
-type Scope = { readonly CLUSTER?: object };
+type Scope = Pick<Env, "CLUSTER">;
 
 /** By the scope of each cluster, so that a view ends with the bindings that use it. */
 const newest = new WeakMap<object, Known>();
@@ -36,13 +37,25 @@ export function learnVoters(view: VoterView | undefined, env: Scope): void {
   if (view === undefined) return;
   const known = newestView(env);
   if (known !== undefined && compareEnds(view.logEnd, known.logEnd) < 0) return;
-  newest.set(env.CLUSTER ?? ONLY_CLUSTER, { view, ids: view.endpoints.map(({ id }) => id) });
+  newest.set(env.CLUSTER ?? ONLY_CLUSTER, withIds(view));
 }
 
 export function newestView(env: Scope): VoterView | undefined {
-  return newest.get(env.CLUSTER ?? ONLY_CLUSTER)?.view;
+  return knownOf(env)?.view;
 }
 
 export function newestVoterIds(env: Scope): readonly number[] | undefined {
-  return newest.get(env.CLUSTER ?? ONLY_CLUSTER)?.ids;
+  return knownOf(env)?.ids;
+}
+
+/** Until a controller has replied, the voters are those that the registry has stored, if they have ever changed. */
+function knownOf({ CLUSTER: cluster }: Scope): Known | undefined {
+  const known = newest.get(cluster ?? ONLY_CLUSTER);
+  const endpoints = cluster?.record?.voters ?? [];
+  if (known !== undefined || endpoints.length === 0) return known;
+  return withIds({ endpoints, logEnd: { epoch: 0, endOffset: 0 } });
+}
+
+function withIds(view: VoterView): Known {
+  return { view, ids: view.endpoints.map(({ id }) => id) };
 }

@@ -5,23 +5,24 @@ import type { ApiReply } from "../../src/controller/api/api.ts";
 import { createControllerNode } from "../../src/controller/controller-node.ts";
 import type { GatewayCall, GatewayReply, NodeFactory } from "../../src/controller/node-event.ts";
 import type { ClusterRecord, RecordRpc } from "../bindings/cluster-record.ts";
+import type {
+  ControllerRpc,
+  LifecycleRpc,
+  Relay,
+  RelayedCall,
+} from "../bindings/controller-rpc.ts";
 import { isUpgrade } from "../bindings/controller-stub.ts";
-import {
-  type ControllerRpc,
-  canPark,
-  type Env,
-  type LifecycleRpc,
-  type Relay,
-  type RelayedCall,
-} from "../bindings/env.ts";
+import type { Env } from "../bindings/env.ts";
+import { hostOf, isCloudflare } from "../bindings/host.ts";
 import type { LifecycleReply, LifecycleRequest } from "../bindings/lifecycle.ts";
 import { type AddedControllersRpc, updateAddedIds } from "./added-controllers.ts";
 import { HibernatableSockets, WAKE_HEADER } from "./hibernation.ts";
 import { KAFKA_PATH, serveTcp, serveWebSocket } from "./kafka-socket.ts";
 import { ObjectLifecycle } from "./object-lifecycle.ts";
 import { objectEnv, storeRecord } from "./object-record.ts";
-import { PEER_PATH, servePeerLink } from "./peer-link.ts";
-import type { Runtime } from "./runtime.ts";
+import { linkPeers, PEER_PATH, servePeerLink } from "./peer-link.ts";
+import type { ConnectPeers } from "./peer-transport.ts";
+import type { Runtime, RuntimeFactories } from "./runtime.ts";
 
 /** The reply of an object whose cluster is deleted or does not exist. */
 const ABSENT = { kind: "not-formatted", isAbsent: true } as const;
@@ -36,14 +37,16 @@ export class ControllerObject
 {
   /** Creates the node to run; tests of the host override it. */
   static readonly createNode: NodeFactory = createControllerNode;
+  /** Connects a controller to its peers. The entry point of the Worker replaces it on a machine. */
+  static connectPeers: ConnectPeers = linkPeers;
 
-  readonly #createNode: NodeFactory;
+  readonly #factories: RuntimeFactories;
   readonly #sockets: HibernatableSockets;
   #opened: ObjectLifecycle | null = null;
 
   constructor(ctx: DurableObjectState, env: Env) {
     super(ctx, env);
-    this.#createNode = new.target.createNode;
+    this.#factories = { createNode: new.target.createNode, connectPeers: new.target.connectPeers };
     this.#sockets = new HibernatableSockets(ctx);
   }
 
@@ -51,7 +54,7 @@ export class ControllerObject
   get #lifecycle(): ObjectLifecycle | null {
     if (this.#opened !== null) return this.#opened;
     const env = objectEnv(this.ctx, this.env);
-    this.#opened = env && new ObjectLifecycle(this.ctx, env, this.#createNode);
+    this.#opened = env && new ObjectLifecycle(this.ctx, env, this.#factories);
     return this.#opened;
   }
 
@@ -118,7 +121,7 @@ export class ControllerObject
     if (pathname === PEER_PATH)
       return servePeerLink((bytes, resolvers) => runtime.peerRequest(bytes, resolvers));
     // Other voters never sleep, and each message of a hibernatable socket is an invocation of its own.
-    const isSoleVoter = canPark(this.env) && runtime.view?.endpoints.length === 1;
+    const isSoleVoter = isCloudflare(this.env) && runtime.view?.endpoints.length === 1;
     const maySleep = isSoleVoter && request.headers.has(WAKE_HEADER);
     return serveWebSocket(request, runtime, maySleep ? this.#sockets : null);
   }
@@ -151,7 +154,7 @@ export class ControllerObject
 
   /** A gateway in the process of its only controller shares that controller's view. */
   #withView(reply: GatewayReply, { view }: Runtime): GatewayReply {
-    if (view === undefined || this.env.CONTROLLER_ID !== undefined) return reply;
+    if (view === undefined || hostOf(this.env).kind === "machine") return reply;
     const isWaking = (reply as ApiReply).kind === "not-controller" && this.#opened?.isWaking;
     return { ...(reply as ApiReply), view, ...(isWaking && { isWaking }) };
   }

@@ -8,10 +8,10 @@ import { concatBytes } from "../../src/base/concat-bytes.ts";
 import type { VerifiedCredentials } from "../../src/controller/api/request-identity.ts";
 import type { ConnectionSource } from "../../src/controller/kafka/kafka-connection.ts";
 import { type ConnectionHeader, END_REPORT, readStreamHeader } from "../bindings/stream-header.ts";
-import { firstBuffer, nextBuffer } from "../transport/read-buffer.ts";
 import type { Connection } from "./connections.ts";
 import { type HibernatableSockets, type SocketListener, WAKE } from "./hibernation.ts";
 import { errorText } from "./log.ts";
+import { firstBuffer, nextBuffer } from "./read-buffer.ts";
 import { CLIENT_ENDED_CODE, WebSocketConnection } from "./websocket-connection.ts";
 
 const CLOSE_TIMEOUT_MS = 10_000;

@@ -4,18 +4,20 @@
 
 import type { Damage } from "../../src/base/damage-error.ts";
 import type { Env } from "../bindings/env.ts";
+import { hostOf, localStorageOf } from "../bindings/host.ts";
 
 /** The damage for which the host has copied the database before it started this process; undefined without one. */
 export function quarantinedDamage(env: Env, controllerId: number): Damage | undefined {
-  const detail: string | undefined = JSON.parse(env.QUARANTINED_LOGS ?? "{}")[controllerId];
+  const detail = localStorageOf(env)?.quarantined[controllerId];
   return detail === undefined ? undefined : { part: "committed-records", detail };
 }
 
 /** Whether the repair of `damage` has to wait for the host. */
 export function needsQuarantine(env: Env, controllerId: number, damage: Damage): boolean {
-  if (damage.part !== "committed-records" || env.QUARANTINED_LOGS === undefined) return false;
+  const host = hostOf(env);
+  if (damage.part !== "committed-records" || host.kind === "cloudflare") return false;
   // `quorate follow` keeps its log in place.
-  if (JSON.parse(env.FORMAT_DOCUMENT ?? "{}").isFollower === true) return false;
+  if (host.kind === "machine" && host.document?.isFollower) return false;
   // While no intact leader is available, the voter opens its log again, and finds the same loss.
   const copied = quarantinedDamage(env, controllerId);
   return copied === undefined || lostOffsets(copied) !== lostOffsets(damage);

@@ -4,11 +4,12 @@
 import type { Uuid } from "../../src/base/uuid.ts";
 import type { ApiReply } from "../../src/controller/api/api.ts";
 import type { ControllerStatus } from "../../src/controller/api/controller-status.ts";
-import type { GatewayCall, NodeFactory } from "../../src/controller/node-event.ts";
+import type { GatewayCall } from "../../src/controller/node-event.ts";
 import { createParkingNode } from "../../src/controller/parking/parking-node.ts";
 import { RECORD_KEY } from "../bindings/cluster-record.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
-import { canPark, clusterField, clusterKeyOf, type Env } from "../bindings/env.ts";
+import { clusterField, clusterKeyOf, type Env } from "../bindings/env.ts";
+import { hostOf, isCloudflare } from "../bindings/host.ts";
 import { forgetHostFaults } from "../bindings/host-faults.ts";
 import { HOLD_MS, type LifecycleReply, type LifecycleRequest } from "../bindings/lifecycle.ts";
 import { placementOf } from "../bindings/placement.ts";
@@ -17,7 +18,7 @@ import { findAddedControllers, listAsAdded } from "./added-controllers.ts";
 import { limitCaches } from "./isolate-memory.ts";
 import { logLine } from "./log.ts";
 import { ParkedObject } from "./parked-object.ts";
-import type { Runtime } from "./runtime.ts";
+import type { Runtime, RuntimeFactories } from "./runtime.ts";
 import { startRuntime } from "./start-runtime.ts";
 
 type RequestOf<K> = Extract<LifecycleRequest, { kind: K }>;
@@ -30,7 +31,7 @@ const WAKING_MS = 5000;
 export class ObjectLifecycle {
   readonly #ctx: DurableObjectState;
   readonly #env: Env;
-  readonly #createNode: NodeFactory;
+  readonly #factories: RuntimeFactories;
   readonly #controllerId: number;
   readonly #parked: ParkedObject;
   #runtime: Runtime | null = null;
@@ -38,11 +39,13 @@ export class ObjectLifecycle {
   #tombstone: WithView | undefined;
   #hold: { readonly directoryId: Uuid; readonly untilMs: number } | null = null;
 
-  constructor(ctx: DurableObjectState, env: Env, createNode: NodeFactory) {
+  constructor(ctx: DurableObjectState, env: Env, factories: RuntimeFactories) {
     this.#ctx = ctx;
     this.#env = env;
-    this.#createNode = canPark(env) ? createParkingNode : createNode;
-    if (canPark(env)) limitCaches();
+    this.#factories = isCloudflare(env)
+      ? { ...factories, createNode: createParkingNode }
+      : factories;
+    if (isCloudflare(env)) limitCaches();
     this.#parked = new ParkedObject(ctx, env);
     this.#controllerId = controllerIdOfName(ctx.id.name);
     this.#tombstone = this.#read(TOMBSTONE_KEY);
@@ -81,7 +84,7 @@ export class ObjectLifecycle {
   /** Completes a removal whose request was interrupted, or came from Kafka's tool. */
   async deleteIfRemoved(runtime: Runtime): Promise<void> {
     const { view } = runtime;
-    if (view === undefined || this.#env.DIALER !== undefined) return;
+    if (view === undefined || hostOf(this.#env).kind === "machine") return;
     if (view.endpoints.some(({ id }) => id === this.#controllerId)) return;
     if ((await statusOf(runtime)).isRemoved !== true) return;
     await this.#delete({ kind: "delete", view });
@@ -92,7 +95,7 @@ export class ObjectLifecycle {
     const wasParked = this.#parked.wake();
     if (wasParked) this.#wokenMs = Date.now();
     return startRuntime(this.#ctx, env, {
-      createNode: this.#createNode,
+      ...this.#factories,
       findAdded: async () => {
         const ids = await findAddedControllers(env, this.#controllerId);
         return ids && { kind: "added-controllers", ids, wasParked };

@@ -3,13 +3,14 @@
 import { clusterEnv } from "../bindings/cluster-env.ts";
 import { type ClusterRecord, RECORD_KEY } from "../bindings/cluster-record.ts";
 import { clusterKeyOfName, controllerIdOfName } from "../bindings/controller-stub.ts";
-import { canPark, type Env } from "../bindings/env.ts";
+import type { Env } from "../bindings/env.ts";
+import { isCloudflare } from "../bindings/host.ts";
 import { forgetHostFaults } from "../bindings/host-faults.ts";
 
 /** The bindings of the object's controller. Null if it must not run: its cluster is deleted, or the registry has not created it. */
 export function objectEnv(ctx: DurableObjectState, env: Env): Env | null {
   // Local hosts have one cluster, and their runtime must be the first to read a database that may be damaged.
-  if (!canPark(env)) return env;
+  if (!isCloudflare(env)) return env;
   const record = ctx.storage.kv.get<ClusterRecord>(RECORD_KEY);
   return record?.state === "active" ? clusterEnv(env, record) : null;
 }

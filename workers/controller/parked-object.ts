@@ -2,10 +2,12 @@
 
 import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";
 import type { ParkedState } from "../../src/controller/api/parked.ts";
+import { controllerConfig } from "../../src/controller/config/controller-config.ts";
 import type { GatewayCall } from "../../src/controller/node-event.ts";
 import { sqlStores } from "../../src/controller/node-stores.ts";
 import { ParkedController } from "../../src/controller/parking/parked-controller.ts";
-import { accessOf, canPark, clusterField, type Env } from "../bindings/env.ts";
+import { clusterField, controllerProperties, type Env } from "../bindings/env.ts";
+import { isCloudflare } from "../bindings/host.ts";
 import type { WithView } from "../bindings/voter-view.ts";
 import { findAddedControllers } from "./added-controllers.ts";
 import { durableSql } from "./durable-sql.ts";
@@ -75,14 +77,16 @@ export class ParkedObject {
 
   #open(state: ParkedState): ParkedController {
     const sql = durableSql(this.#ctx.storage.sql, state.status.controllerId);
-    const requiresToken = accessOf(this.#env).isRequired;
+    const requiresToken = controllerConfig(
+      controllerProperties(this.#env),
+    ).httpAuthenticationRequired;
     return new ParkedController({ state, requiresToken, openStores: () => sqlStores(sql) });
   }
 
   /** Reads the storage each time, so that the platform stops an instance that it has replaced. */
   #load(): Stored | undefined {
     try {
-      return canPark(this.#env) ? this.#ctx.storage.kv.get<Stored>(KEY) : undefined;
+      return isCloudflare(this.#env) ? this.#ctx.storage.kv.get<Stored>(KEY) : undefined;
     } catch {
       // The runtime reports a damaged database.
       return undefined;

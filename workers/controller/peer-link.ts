@@ -3,14 +3,16 @@
 
 import { allocateBytes } from "../../src/base/byte-slab.ts";
 import type { PeerCall } from "../../src/controller/health/peer-messages.ts";
+import type { ControllerStub } from "../bindings/controller-rpc.ts";
 import { controllerStub } from "../bindings/controller-stub.ts";
-import type { ControllerStub, Env } from "../bindings/env.ts";
+import type { Env } from "../bindings/env.ts";
 import {
   asError,
+  type ConnectPeers,
   MAX_PENDING_PER_PEER,
   type PeerTransport,
   type Resolvers,
-} from "../transport/peer-transport.ts";
+} from "./peer-transport.ts";
 
 /** The path at which a controller accepts links of its peers. The gateway never forwards client requests to it. */
 export const PEER_PATH = "/peer";
@@ -18,7 +20,9 @@ export const PEER_PATH = "/peer";
 const ID_BYTES = 4;
 
 /** Reaches the controllers that the bindings of the Worker name, over one link each. It needs no endpoints. */
-export class LinkTransport implements PeerTransport {
+export const linkPeers: ConnectPeers = (env) => ({ transport: new LinkTransport(env) });
+
+class LinkTransport implements PeerTransport {
   readonly #env: Env;
   readonly #links = new Map<number, PeerLink>();
 

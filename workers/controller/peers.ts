@@ -3,8 +3,8 @@
 
 import type { PeerCall } from "../../src/controller/health/peer-messages.ts";
 import type { NodeEvent } from "../../src/controller/node-event.ts";
-import type { PeerTransport } from "../transport/peer-transport.ts";
 import { errorText } from "./log.ts";
+import type { PeerTransport } from "./peer-transport.ts";
 
 const MAX_TIMEOUT_MS = 600_000;
 

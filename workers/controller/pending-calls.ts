@@ -1,6 +1,6 @@
 // The calls of the gateway and of peers that wait for a response of the node, by id.
 
-import type { Resolvers } from "../transport/peer-transport.ts";
+import type { Resolvers } from "./peer-transport.ts";
 
 // Longer than any long poll. Without this limit, a call to which the node never responds would occupy memory forever.
 const MAX_CALL_MS = 120_000;

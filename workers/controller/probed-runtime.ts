@@ -3,9 +3,11 @@
 import type { ApiReply, ApiRequest } from "../../src/controller/api/api.ts";
 import type { Measurements, ProbeReport, ProbeRequest } from "../../src/controller/api/probe.ts";
 import type { GatewayCall, GatewayReply } from "../../src/controller/node-event.ts";
+import type { ControllerRpc } from "../bindings/controller-rpc.ts";
 import { controllerIdOfName, localController } from "../bindings/controller-stub.ts";
-import type { ControllerRpc, Env } from "../bindings/env.ts";
-import { realTimers, withDeadline } from "../gateway/http/timers.ts";
+import type { Env } from "../bindings/env.ts";
+import { hostOf } from "../bindings/host.ts";
+import { realTimers, withDeadline } from "../bindings/timers.ts";
 import { writeProbe } from "./durable-sql.ts";
 import { Runtime, type RuntimeOptions } from "./runtime.ts";
 
@@ -66,7 +68,8 @@ export class ProbedRuntime extends Runtime {
     // Afterwards, because the output gate holds a call until earlier writes are durable.
     const flushMs = await this.#flush();
     isolateId ??= crypto.randomUUID();
-    const networkWarnings = this.#env.NETWORK_WARNINGS ?? null;
+    const host = hostOf(this.#env);
+    const networkWarnings = host.kind === "machine" ? host.networkWarnings : null;
     return { isolateId, location, roundTrips, flushMs, networkWarnings };
   }
 
@@ -74,7 +77,7 @@ export class ProbedRuntime extends Runtime {
   async #roundTrip(id: number): Promise<number | null> {
     const durations: number[] = [];
     const sampleCalls = async (): Promise<void> => {
-      const stub = this.#env.DIALER ? null : localController(this.#env, id);
+      const stub = hostOf(this.#env).kind === "machine" ? null : localController(this.#env, id);
       await sample(durations, () =>
         stub === null
           ? this.relay(id, { method: "reads", requests: [] })

@@ -26,22 +26,13 @@ import type {
 import { ConnectionRank } from "../../src/limits/connection-limit.ts";
 import type { LimitName } from "../../src/limits/limit-counts.ts";
 import { repliesOfCall } from "../bindings/batched-reads.ts";
+import type { RelayedCall } from "../bindings/controller-rpc.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
-import {
-  canPark,
-  clusterField,
-  clusterKeyOf,
-  controllerProperties,
-  type Env,
-  lostStorageOf,
-  type RelayedCall,
-} from "../bindings/env.ts";
+import { clusterField, clusterKeyOf, controllerProperties, type Env } from "../bindings/env.ts";
+import { hostOf, isCloudflare, localStorageOf } from "../bindings/host.ts";
 import { type HostFaults, hostFaultsOf } from "../bindings/host-faults.ts";
+import { readClock } from "../bindings/system-clock.ts";
 import { learnVoters, type VoterView, viewOf } from "../bindings/voter-view.ts";
-import { readClock } from "../gateway/http/system-clock.ts";
-import { KafkaTransport } from "../transport/kafka-transport.ts";
-import type { Resolvers } from "../transport/peer-transport.ts";
-import { RelayedCalls } from "../transport/relayed-calls.ts";
 import { type Connection, Connections } from "./connections.ts";
 import { Deadline } from "./deadline.ts";
 import { durableSql } from "./durable-sql.ts";
@@ -50,7 +41,7 @@ import { ISOLATE_SHARES } from "./isolate-memory.ts";
 import type { ConnectionHandler } from "./kafka-socket.ts";
 import { errorText, logLine } from "./log.ts";
 import { needsQuarantine } from "./log-quarantine.ts";
-import { LinkTransport } from "./peer-link.ts";
+import type { ConnectPeers, PeerConnections, Resolvers } from "./peer-transport.ts";
 import { Peers } from "./peers.ts";
 import { PendingCalls } from "./pending-calls.ts";
 
@@ -65,8 +56,13 @@ const MIN_SLEEP_MS = 5;
 /** Cloudflare's error for a chain of too many calls. It has no code. */
 const CALL_DEPTH_ERROR = /depth limit exceeded/i;
 
-export interface RuntimeOptions {
+/** The parts of a controller that differ between hosts and tests. */
+export interface RuntimeFactories {
   readonly createNode: NodeFactory;
+  readonly connectPeers: ConnectPeers;
+}
+
+export interface RuntimeOptions extends RuntimeFactories {
   /** See `NodeOptions`. */
   readonly isStorageComplete?: boolean;
   /** Performs `find-added-controllers`. Null after a failure. */
@@ -85,9 +81,7 @@ export class Runtime implements ConnectionHandler {
   readonly #config: ControllerConfig;
   readonly #connections: Connections;
   readonly #peers: Peers;
-  /** Undefined on hosts without a dialer. */
-  readonly #kafkaTransport: KafkaTransport | undefined;
-  readonly #relayedCalls: RelayedCalls | undefined;
+  readonly #peerConnections: PeerConnections;
   readonly #deadline: Deadline;
   readonly #options: RuntimeOptions;
   readonly #calls = new PendingCalls();
@@ -114,35 +108,28 @@ export class Runtime implements ConnectionHandler {
     if (Number.isNaN(this.#controllerId)) throw new Error("Cannot start controller: unknown name");
     this.#faults = hostFaultsOf(this.#controllerId, clusterKeyOf(env));
     const onEvent = (event: NodeEvent): void => this.#enqueue(event);
-    const dialer = env.DIALER;
-    this.#kafkaTransport =
-      dialer &&
-      new KafkaTransport({
-        dialer,
-        ownId: this.#controllerId,
-        quorum: () => this.#node.knownQuorum(),
-        onOrigin: (origin) => onEvent({ kind: "peer-origin", origin }),
-        onProblem: (id, problem) => onEvent({ kind: "peer-problem", id, problem }),
-        onSoftware: (id, software) => onEvent({ kind: "peer-software", id, software }),
-        log: (event, fields) => this.#log(event, fields),
-      });
-    const write = (id: number, frame: Uint8Array) =>
-      this.#connections.write(id, frame, this.#nowMs());
-    this.#relayedCalls = this.#kafkaTransport && new RelayedCalls({ controller: this, write });
-    const transport = this.#kafkaTransport ?? new LinkTransport(env);
+    this.#peerConnections = runtimeOptions.connectPeers(env, {
+      controller: this,
+      quorum: () => this.#node.knownQuorum(),
+      onEvent,
+      write: (id, frame) => this.#connections.write(id, frame, this.#nowMs()),
+      log: (event, fields) => this.#log(event, fields),
+    });
+    const { transport } = this.#peerConnections;
     const onPeerEvent = (event: NodeEvent): void => this.#onPeerEvent(event);
     this.#peers = new Peers({ transport, onEvent: onPeerEvent, nowMs: () => this.#nowMs() });
     const onDue = (): void => this.#onDue();
-    this.#deadline = new Deadline(ctx.storage, () => this.#nowMs(), onDue, canPark(env));
+    this.#deadline = new Deadline(ctx.storage, () => this.#nowMs(), onDue, isCloudflare(env));
     const nowMs = this.#nowMs();
     const seed = crypto.getRandomValues(new Uint8Array(16));
     const properties = controllerProperties(env);
     this.#config = controllerConfig(properties);
-    const isolateMemory = canPark(env) ? ISOLATE_SHARES.of(ctx.id.toString()) : undefined;
+    const isolateMemory = isCloudflare(env) ? ISOLATE_SHARES.of(ctx.id.toString()) : undefined;
     // A write can cause an eviction while a batch is handled.
     const onEvicted = (connectionId: number, limit: LimitName) =>
       queueMicrotask(() => onEvent({ kind: "disconnected", connectionId, limit }));
     this.#connections = new Connections(this.#config, onEvicted, isolateMemory);
+    const host = hostOf(env);
     const options = {
       controllerId: this.#controllerId,
       seed,
@@ -154,13 +141,13 @@ export class Runtime implements ConnectionHandler {
       faultCounts: this.#faults.counts,
       damage: this.#faults.takeDamage(),
       isStorageComplete: runtimeOptions.isStorageComplete,
-      salvaged: JSON.parse(env.SALVAGED ?? "{}")[this.#controllerId],
-      lostStorage: lostStorageOf(env, this.#controllerId),
-      document: env.FORMAT_DOCUMENT === undefined ? undefined : JSON.parse(env.FORMAT_DOCUMENT),
+      salvaged: localStorageOf(env)?.salvaged[this.#controllerId],
+      lostStorage: localStorageOf(env)?.lost[this.#controllerId],
+      document: host.kind === "machine" ? host.document : undefined,
     };
     const sql = durableSql(ctx.storage.sql, this.#controllerId);
     this.#node = ctx.storage.transactionSync(() => runtimeOptions.createNode(sql, options));
-    this.#kafkaTransport?.start();
+    this.#peerConnections.start?.();
     this.#updateView();
     // Sends the node's first effects, such as a fetch to the last known leader.
     this.#enqueue({ kind: "tick" });
@@ -194,8 +181,9 @@ export class Runtime implements ConnectionHandler {
 
   /** Sends a call of the gateway to a controller in another process. */
   relay(controllerId: number, call: RelayedCall): Promise<unknown> {
-    if (this.#kafkaTransport === undefined) throw new Error("Cannot relay call: no dialer");
-    return this.#kafkaTransport.relay(controllerId, call);
+    const { relay } = this.#peerConnections;
+    if (relay === undefined) throw new Error("Cannot relay call: no dialer");
+    return relay(controllerId, call);
   }
 
   /** Handles a request of a peer controller. The call resolves in the turn in which the node responds. */
@@ -403,7 +391,7 @@ export class Runtime implements ConnectionHandler {
         break;
       case "relayed-call":
         // The call is an event of its own.
-        queueMicrotask(() => void this.#relayedCalls?.serve(effect));
+        queueMicrotask(() => this.#peerConnections.serve?.(effect));
         break;
       case "api-reply":
         this.#calls.resolve(effect.callId, effect.reply);

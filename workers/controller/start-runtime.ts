@@ -3,6 +3,7 @@
 import { UnsupportedStorageError } from "../../src/controller/format-store.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import { clusterKeyOf, type Env } from "../bindings/env.ts";
+import { localStorageOf } from "../bindings/host.ts";
 import { hostFaultsOf } from "../bindings/host-faults.ts";
 import { writeProbe } from "./durable-sql.ts";
 import { errorText, logLine } from "./log.ts";
@@ -27,7 +28,7 @@ export function startRuntime(ctx: DurableObjectState, env: Env, options: Runtime
       const damage = quarantinedDamage(env, controllerId);
       if (damage !== undefined) faults.onDamage(damage);
     }
-    const isStorageComplete = !isRestart && env.IS_STORAGE_COMPLETE === "true";
+    const isStorageComplete = !isRestart && localStorageOf(env)?.isComplete === true;
     return new ProbedRuntime(ctx, env, { ...options, isStorageComplete });
   } catch (error) {
     if (error instanceof UnsupportedStorageError)

@@ -1,8 +1,8 @@
 /** What the gateway keeps for each cluster between requests. Nothing in it is shared with another cluster. */
 
 import type { LimitName } from "../../src/limits/limit-counts.ts";
+import type { Timers } from "../bindings/timers.ts";
 import type { Access } from "./auth/access.ts";
-import type { Timers } from "./http/timers.ts";
 import { GatewayMetrics } from "./metrics/gateway-metrics.ts";
 import type { ControllerDirectory } from "./quorum/controller-directory.ts";
 import { FaultObserver } from "./quorum/fault-observer.ts";

@@ -6,7 +6,7 @@ import { ErrorCode, errorName } from "../../../src/base/error-code.ts";
 import type { Address } from "../../../src/controller/properties/node-config.ts";
 import { APIS } from "../../../src/protocol/apis.ts";
 import { inMetadataTopic } from "../../../src/raft/metadata-partition.ts";
-import type { ApiVersionRange } from "../../../workers/bindings/dial.ts";
+import type { ApiVersionRange } from "../../../workers/machine/dial.ts";
 import { withConnection } from "../../network/dialer/dial.ts";
 import { call } from "../../network/dialer/handshake.ts";
 import { addressText } from "../controller-file.ts";

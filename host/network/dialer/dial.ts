@@ -1,13 +1,13 @@
 // Opens a connection through the dialer, for the host's own requests.
 
 import { connect, type Socket } from "node:net";
+import { encodeHeader } from "../../../workers/bindings/stream-header.ts";
 import {
   type ApiVersionRange,
   type DialRequest,
   type DialResult,
   PeerFailure,
-} from "../../../workers/bindings/dial.ts";
-import { encodeHeader } from "../../../workers/bindings/stream-header.ts";
+} from "../../../workers/machine/dial.ts";
 import { readHeader } from "../front/read-header.ts";
 
 /** Closes the connection after `use`, or after `timeoutMs`. Rejects with a PeerFailure if the dialer reports one. */

@@ -13,7 +13,7 @@ import {
   API_VERSIONS_REQUEST,
   type DialResult,
   PeerFailure,
-} from "../../../workers/bindings/dial.ts";
+} from "../../../workers/machine/dial.ts";
 import { readBytes } from "../front/read-header.ts";
 
 const MAX_FRAME_BYTES = 65_536;

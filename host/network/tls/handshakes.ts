@@ -4,7 +4,7 @@ import { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import type { Duplex } from "node:stream";
 import { connect, type PeerCertificate, type SecureContext, type TLSSocket } from "node:tls";
-import { PeerFailure } from "../../../workers/bindings/dial.ts";
+import { PeerFailure } from "../../../workers/machine/dial.ts";
 import { pemOf } from "./der.ts";
 import type { PrincipalMapping } from "./principal-mapping.ts";
 import type { StoreContent } from "./store-content.ts";

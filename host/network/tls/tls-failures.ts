@@ -1,7 +1,7 @@
 // Explains why the TLS handshake with a peer has failed. The texts contain nothing that differs between two attempts.
 
 import type { TLSSocket } from "node:tls";
-import { PeerFailure } from "../../../workers/bindings/dial.ts";
+import { PeerFailure } from "../../../workers/machine/dial.ts";
 import { expiryMs, type StoreContent } from "./store-content.ts";
 import { subjectName } from "./subject-name.ts";
 

@@ -4,7 +4,7 @@ import { SECURITY_PROTOCOLS } from "../../../src/controller/properties/listeners
 import { voterLogin } from "../../../src/controller/properties/sasl-config.ts";
 import type { Endpoint } from "../../../src/raft/membership/voter-set.ts";
 import type { BrokerState } from "../../../src/state/model/metadata-view.ts";
-import { PeerFailure } from "../../../workers/bindings/dial.ts";
+import { PeerFailure } from "../../../workers/machine/dial.ts";
 import { addressText, type ControllerFile } from "../../controller/controller-file.ts";
 import type { Certificates } from "../../controller/network.ts";
 import type { ListenerTls } from "../../network/tls/listener-tls.ts";

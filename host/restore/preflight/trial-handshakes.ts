@@ -7,7 +7,7 @@ import { connect } from "node:net";
 import { type Duplex, duplexPair } from "node:stream";
 import { createServer, type TLSSocket } from "node:tls";
 import type { SaslLogin } from "../../../src/protocol/sasl/sasl-client.ts";
-import { type DialRequest, PeerFailure } from "../../../workers/bindings/dial.ts";
+import { type DialRequest, PeerFailure } from "../../../workers/machine/dial.ts";
 import { handshake } from "../../network/dialer/handshake.ts";
 import { clientHandshake } from "../../network/tls/handshakes.ts";
 import type { ListenerTls } from "../../network/tls/listener-tls.ts";

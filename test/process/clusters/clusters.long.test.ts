@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { WebSocket } from "ws";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
-import { DEPLOYMENT_ROUTES } from "../../../workers/registry/deployment-routes.ts";
+import { DEPLOYMENT_ROUTES } from "../../../workers/gateway/registry/deployment-routes.ts";
 import { deploy } from "../../support/registry-deployment.ts";
 import { voterCommands } from "../../support/voter-changes.ts";
 import {

@@ -3,7 +3,7 @@
 import { controllerStub } from "../../../workers/bindings/controller-stub.ts";
 import type { Env } from "../../../workers/bindings/env.ts";
 import { ControllerObject as RealControllerObject } from "../../../workers/controller/controller-object.ts";
-import { KafkaEntrypoint } from "../../../workers/controller/tcp-listener.ts";
+import { KafkaEntrypoint } from "../../../workers/machine/tcp-listener.ts";
 import { createNode } from "./echo-node.ts";
 
 class ControllerObject extends RealControllerObject {

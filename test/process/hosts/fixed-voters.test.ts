@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { ConnectionLost } from "../../../host/local/demo/kafka-client.ts";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { encodeControllerCall } from "../../../src/protocol/controller-call.ts";
-import { encodeCall } from "../../../workers/transport/gateway-codec.ts";
+import { encodeCall } from "../../../workers/machine/gateway-codec.ts";
 import { Quorate } from "../../harness/quorate.ts";
 import { voterCommands } from "../../support/voter-changes.ts";
 

@@ -8,7 +8,7 @@ import { QuorateClient } from "../../../client/quorate-client.ts";
 import { parseToken } from "../../../src/controller/api/access-token-text.ts";
 import { decodeCallResponse, encodeControllerCall } from "../../../src/protocol/controller-call.ts";
 import { PREFIX_BYTES, withLengthPrefix } from "../../../src/protocol/frame-splitter.ts";
-import { decodeReply, encodeCall } from "../../../workers/transport/gateway-codec.ts";
+import { decodeReply, encodeCall } from "../../../workers/machine/gateway-codec.ts";
 import {
   type Controllers,
   type HostedController,

@@ -6,8 +6,8 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { readHeader } from "../../../host/network/front/read-header.ts";
-import type { DialResult } from "../../../workers/bindings/dial.ts";
 import { encodeHeader } from "../../../workers/bindings/stream-header.ts";
+import type { DialResult } from "../../../workers/machine/dial.ts";
 import { Network } from "../../harness/network/network.ts";
 import { testFolder } from "../../support/command.ts";
 

@@ -130,7 +130,7 @@ test("committed records are copied before the next start, which fails without th
 
 test("the same committed records are copied only once, also under another leader", () => {
   const copied = { 2: "leader 1 lacks the committed offsets 5 to 9; they are kept in a folder" };
-  const env = { QUARANTINED_LOGS: JSON.stringify(copied) } as Env;
+  const env = { IS_SINGLE_PROCESS: "true", QUARANTINED_LOGS: JSON.stringify(copied) } as Env;
   const needsCopy = (detail: string) =>
     needsQuarantine(env, 2, { part: "committed-records", detail });
   expect(needsCopy("leader 3 lacks the committed offsets 5 to 9")).toBe(false);

@@ -11,7 +11,7 @@ import {
 } from "../../../workers/gateway/auth/access.ts";
 import { withSecret } from "../../../workers/gateway/auth/bearer.ts";
 import type { ControllerDirectory } from "../../../workers/gateway/quorum/controller-directory.ts";
-import { decodeCall, encodeCall } from "../../../workers/transport/gateway-codec.ts";
+import { decodeCall, encodeCall } from "../../../workers/machine/gateway-codec.ts";
 import { Cluster } from "../../harness/controller/cluster.ts";
 import type { ClusterOptions } from "../../harness/controller/cluster-options.ts";
 import { VirtualTimers } from "./http/virtual-timers.ts";

@@ -22,7 +22,7 @@ import {
   decodeReply,
   encodeCall,
   encodeReply,
-} from "../../../workers/transport/gateway-codec.ts";
+} from "../../../workers/machine/gateway-codec.ts";
 import { Cluster } from "../../harness/controller/cluster.ts";
 import type { Stream } from "../../harness/controller/stream.ts";
 import { listenerOf } from "./network.ts";

@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import type { ApiRequest } from "../../../src/controller/api/api.ts";
 import { withSecret } from "../../../workers/gateway/auth/bearer.ts";
-import { decodeCall, encodeCall } from "../../../workers/transport/gateway-codec.ts";
+import { decodeCall, encodeCall } from "../../../workers/machine/gateway-codec.ts";
 import type { Cluster } from "../../harness/controller/cluster.ts";
 import { EXAMPLES } from "../gateway/every-operation.ts";
 import { withValue } from "../gateway/http/hostile-values.ts";

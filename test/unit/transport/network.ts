@@ -11,9 +11,9 @@ import { ListenerTls } from "../../../host/network/tls/listener-tls.ts";
 import type { PeerCall } from "../../../src/controller/health/peer-messages.ts";
 import { APIS } from "../../../src/protocol/apis.ts";
 import { withLengthPrefix } from "../../../src/protocol/frame-splitter.ts";
-import type { Dialer } from "../../../workers/bindings/dial.ts";
+import type { Dialer } from "../../../workers/bindings/host.ts";
 import type { ConnectionHeader } from "../../../workers/bindings/stream-header.ts";
-import { KafkaTransport } from "../../../workers/transport/kafka-transport.ts";
+import { KafkaTransport } from "../../../workers/machine/kafka-transport.ts";
 import { Cluster } from "../../harness/controller/cluster.ts";
 import { testFolder } from "../../support/command.ts";
 

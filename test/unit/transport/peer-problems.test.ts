@@ -4,7 +4,7 @@ import { expect, test, vi } from "vitest";
 import { CONTROLLER_CALL, encodeCallResponse } from "../../../src/protocol/controller-call.ts";
 import { PREFIX_BYTES } from "../../../src/protocol/frame-splitter.ts";
 import { encodeRequest } from "../../../src/protocol/request-frame.ts";
-import { identify } from "../../../workers/transport/peer-identification.ts";
+import { identify } from "../../../workers/machine/peer-identification.ts";
 import { Client, Server } from "./network.ts";
 
 test("a refusal is reported when it has lasted for five seconds", async () => {

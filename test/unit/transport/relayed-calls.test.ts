@@ -1,8 +1,8 @@
 /** The execution of calls that the gateway of another machine has sent. */
 
 import { expect, test } from "vitest";
-import { encodeCall } from "../../../workers/transport/gateway-codec.ts";
-import { RelayedCalls } from "../../../workers/transport/relayed-calls.ts";
+import { encodeCall } from "../../../workers/machine/gateway-codec.ts";
+import { RelayedCalls } from "../../../workers/machine/relayed-calls.ts";
 
 test("a relayed call is attributed to its connection, even if it names another one", async () => {
   const received: unknown[] = [];

@@ -4,11 +4,7 @@ import { setImmediate as settled } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
 import { WORK } from "../../../src/limits/limits.ts";
-import {
-  CallLimits,
-  type LogRequest,
-  READ_WEIGHT,
-} from "../../../workers/directory/call-limits.ts";
+import { CallLimits, type LogRequest, READ_WEIGHT } from "../../../workers/machine/call-limits.ts";
 
 const READS = WORK.gatewayCalls / READ_WEIGHT.other;
 const PAGES = WORK.gatewayCalls / READ_WEIGHT.page;

@@ -3,9 +3,9 @@
 import { expect, test } from "vitest";
 import type { ClusterRecord } from "../../../workers/bindings/cluster-record.ts";
 import type { Env } from "../../../workers/bindings/env.ts";
-import { wait } from "../../../workers/gateway/http/timers.ts";
-import { ClusterResolver } from "../../../workers/registry/cluster-resolver.ts";
-import { decideChange } from "../../../workers/registry/decide-change.ts";
+import { wait } from "../../../workers/bindings/timers.ts";
+import { ClusterResolver } from "../../../workers/gateway/registry/cluster-resolver.ts";
+import { decideChange } from "../../../workers/gateway/registry/decide-change.ts";
 import { VirtualTimers } from "../gateway/http/virtual-timers.ts";
 
 function isolate() {

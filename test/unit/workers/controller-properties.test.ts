@@ -9,7 +9,7 @@ test.each([
   ["on Cloudflare", {}, "900000"],
   ["on Cloudflare with a configured value", { CONTROLLER_PROPERTIES: { [HOLD]: "0" } }, "0"],
   ["under quorate start", { IS_SINGLE_PROCESS: "true" }, undefined],
-  ["under quorate controller", { CONTROLLER_ID: "1" }, undefined],
+  ["under quorate controller", { CONTROLLER_ID: "1", DIALER: {} }, undefined],
 ])("only Cloudflare holds the fencing of silent brokers by default (%s)", (_, env, holdMs) => {
   expect(controllerProperties(env as Env)[HOLD]).toBe(holdMs);
 });

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
 import type { Env } from "../../../workers/bindings/env.ts";
-import { createFetchHandler } from "../../../workers/serve.ts";
+import { createFetchHandler } from "../../../workers/gateway/entry/serve.ts";
 
 const TOKEN = `kr_${"i".repeat(12)}_${"s".repeat(43)}`;
 const UPGRADE = { Upgrade: "websocket" };
@@ -19,7 +19,7 @@ let reply: ApiReply;
 let lines: string[];
 
 beforeEach(() => {
-  serve = createFetchHandler(() => null, false);
+  serve = createFetchHandler(() => null, { hasRegistry: false });
   vi.useFakeTimers({ toFake: ["Date"] });
   lines = [];
   vi.spyOn(console, "log").mockImplementation((line: string) => lines.push(line));

@@ -3,8 +3,8 @@
 import { expect, test } from "vitest";
 import { controllerStub } from "../../../workers/bindings/controller-stub.ts";
 import type { Env } from "../../../workers/bindings/env.ts";
-import { directoryOf } from "../../../workers/directory/durable-object-directory.ts";
-import { decideChange } from "../../../workers/registry/decide-change.ts";
+import { directoryOf } from "../../../workers/gateway/directory/durable-object-directory.ts";
+import { decideChange } from "../../../workers/gateway/registry/decide-change.ts";
 
 const retry = { maxRetries: 0 };
 

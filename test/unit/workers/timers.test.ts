@@ -2,9 +2,9 @@
 
 import { expect, test } from "vitest";
 import type { PeerCall } from "../../../src/controller/health/peer-messages.ts";
+import { realTimers, wait } from "../../../workers/bindings/timers.ts";
 import { Deadline } from "../../../workers/controller/deadline.ts";
 import { Peers } from "../../../workers/controller/peers.ts";
-import { realTimers, wait } from "../../../workers/gateway/http/timers.ts";
 import { HostedClock } from "./hosted-clock.ts";
 
 const NEVER = Number.POSITIVE_INFINITY;

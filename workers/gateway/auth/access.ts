@@ -1,6 +1,8 @@
 /** The authentication settings of a deployment. */
 
 import { ACCESS_PROPERTIES } from "../../../src/controller/properties/definitions/client-properties.ts";
+import { clusterField, clusterKeyOf, type Env } from "../../bindings/env.ts";
+import { hostOf } from "../../bindings/host.ts";
 import { NOT_LOCAL_CLIENT } from "../http/front-headers.ts";
 import { HttpError } from "../http/kafka-error.ts";
 import { hostnameOf, originOf } from "../http/origin.ts";
@@ -80,4 +82,18 @@ function isCrossOrigin(url: string, headers: Headers): boolean {
   if (origin === null || origin === originOf(url)) return false;
   // Under `Referrer-Policy: no-referrer`, the gateway's own pages may send the origin "null". A page cannot set this header.
   return headers.get("Sec-Fetch-Site") !== "same-origin";
+}
+
+/** The authentication settings of the deployment. */
+export function accessOf(env: Env): Access {
+  const host = hostOf(env);
+  return {
+    ...(host.kind === "machine-gateway" && host.isFollower && { isFollower: true }),
+    hasAuthorizer: String(env.CONTROLLER_PROPERTIES?.["authorizer.class.name"] ?? "").trim() !== "",
+    isRequired: isAuthenticationRequired(env.CONTROLLER_PROPERTIES ?? {}),
+    addressHeader: addressHeaderIn(env.CONTROLLER_PROPERTIES ?? {}),
+    bootstrapToken: env.BOOTSTRAP_TOKEN ?? null,
+    clusterKey: clusterKeyOf(env),
+    clusterName: clusterField(env).cluster,
+  };
 }

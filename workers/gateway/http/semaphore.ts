@@ -8,7 +8,7 @@
 import { present } from "../../../src/base/assert.ts";
 import { FairQueue } from "../../../src/limits/fair-queue.ts";
 import { WORK } from "../../../src/limits/limits.ts";
-import type { Timers } from "./timers.ts";
+import type { Timers } from "../../bindings/timers.ts";
 
 /** How often a waiting request looks for expired leases. */
 const CHECK_MS = 1000;

@@ -6,9 +6,9 @@
 import { ByteWriter } from "../../../src/base/byte-writer.ts";
 import type { LimitName } from "../../../src/limits/limit-counts.ts";
 import { CONNECTIONS, MEMORY, SIZE } from "../../../src/limits/limits.ts";
+import type { Timers } from "../../bindings/timers.ts";
 import { badRequest, HttpError } from "./kafka-error.ts";
 import { type Permit, Semaphore } from "./semaphore.ts";
-import type { Timers } from "./timers.ts";
 
 /** A body up to this size is not counted. Parsing it costs about as much as asking a controller about the access token. */
 const SMALL_BODY_BYTES = 8192;

@@ -13,9 +13,9 @@ import {
 import type { ControllerStatus } from "../../../src/controller/api/controller-status.ts";
 import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
 import { TAKEOVER_RECORDS } from "../../../src/controller/restore/takeover.ts";
+import { type Timers, withDeadline } from "../../bindings/timers.ts";
 import { badRequest, HttpError, kafkaError, unavailable } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
-import { type Timers, withDeadline } from "../http/timers.ts";
 import { askVoters, type ControllerDirectory } from "./controller-directory.ts";
 import { readiness } from "./readiness.ts";
 

@@ -9,7 +9,7 @@ import {
   type FaultReport,
   faultOfError,
 } from "../../../src/controller/api/faults.ts";
-import { type Timers, withDeadline } from "../http/timers.ts";
+import { type Timers, withDeadline } from "../../bindings/timers.ts";
 import { askVoters, type ControllerDirectory } from "./controller-directory.ts";
 import { callCheckingTimers } from "./stopped-timers.ts";
 

@@ -8,9 +8,9 @@ import { joiningDocument } from "../../../src/controller/quorum/hosted-quorum.ts
 import { AclOperation, CLUSTER_NAME, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import type { LifecycleReply } from "../../bindings/lifecycle.ts";
 import { MAX_CONTROLLERS } from "../../bindings/placement.ts";
+import { withDeadline } from "../../bindings/timers.ts";
 import { badRequest, HttpError, unavailable } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
-import { withDeadline } from "../http/timers.ts";
 import type { ControllerHost } from "./controller-directory.ts";
 import { timedCall } from "./create-cluster.ts";
 import type { QuorumClient } from "./quorum-client.ts";

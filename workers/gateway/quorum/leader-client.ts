@@ -4,7 +4,7 @@ import { type ApiReply, type ApiRequest, isChange } from "../../../src/controlle
 import { GATEWAY_RETENTION_MS } from "../../../src/controller/api/idempotency.ts";
 import { ParkedReplies, WAKE } from "../../../src/controller/api/parked.ts";
 import { RateLimit } from "../../../src/limits/rate-limit.ts";
-import { type Timers, wait } from "../http/timers.ts";
+import { type Timers, wait } from "../../bindings/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";
 import { asRetry } from "./idempotency.ts";
 import { probeForNewLeader } from "./new-leader-probe.ts";

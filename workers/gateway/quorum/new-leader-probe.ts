@@ -6,7 +6,7 @@
 import type { ApiReply } from "../../../src/controller/api/api.ts";
 import type { ControllerStatus } from "../../../src/controller/api/controller-status.ts";
 import { PARKED } from "../../../src/controller/api/parked.ts";
-import { type Timers, withDeadline } from "../http/timers.ts";
+import { type Timers, withDeadline } from "../../bindings/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";
 
 /** Longer than nearly every call takes, so that most calls need no probe. */

@@ -4,7 +4,7 @@ import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
 import type { OffsetAndEpoch } from "../../../src/controller/api/offset-and-epoch.ts";
 import { ParkedReplies, WAKE } from "../../../src/controller/api/parked.ts";
 import { RateLimit } from "../../../src/limits/rate-limit.ts";
-import { type Timers, wait } from "../http/timers.ts";
+import { type Timers, wait } from "../../bindings/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";
 import { callCheckingTimers } from "./stopped-timers.ts";
 

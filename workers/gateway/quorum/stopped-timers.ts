@@ -5,7 +5,7 @@
 
 import type { ApiReply } from "../../../src/controller/api/api.ts";
 import type { TimerReport } from "../../../src/controller/api/faults.ts";
-import { type Timers, wait } from "../http/timers.ts";
+import { type Timers, wait } from "../../bindings/timers.ts";
 
 /** Timers that are closer to the gateway's clock have run lately, so a healthy controller costs no second call. */
 const MAX_DISTANCE_MS = 2000;

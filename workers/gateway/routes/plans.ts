@@ -2,8 +2,8 @@
 
 import * as v from "valibot";
 import type { Page, ReadOf } from "../../../src/controller/api/api.ts";
+import { wait } from "../../bindings/timers.ts";
 import { badRequest, kafkaError } from "../http/kafka-error.ts";
-import { wait } from "../http/timers.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { readVisible } from "../quorum/read-visible.ts";
 import type { RequestState } from "../quorum/request-state.ts";

@@ -7,8 +7,8 @@ import { BoundedCache } from "../../../src/base/bounded-cache.ts";
 import type { ApiReply, LogFilter } from "../../../src/controller/api/api.ts";
 import type { LogRecordJson } from "../../../src/controller/api/log-record.ts";
 import { MEMORY } from "../../../src/limits/limits.ts";
+import { wait } from "../../bindings/timers.ts";
 import { HttpError } from "../http/kafka-error.ts";
-import { wait } from "../http/timers.ts";
 import type { NextPart } from "../http/transfers.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 

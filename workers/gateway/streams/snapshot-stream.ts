@@ -1,8 +1,8 @@
 /** Has the active controller create a snapshot, and reads it part by part. */
 
 import type { Snapshot, SnapshotId } from "../../../src/raft/storage/snapshot-store.ts";
+import { wait } from "../../bindings/timers.ts";
 import { unavailable } from "../http/kafka-error.ts";
-import { wait } from "../http/timers.ts";
 import type { NextPart } from "../http/transfers.ts";
 import type { SnapshotClient } from "../quorum/quorum-client.ts";
 

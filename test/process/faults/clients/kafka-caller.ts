@@ -2,7 +2,7 @@
 
 import { KafkaClient } from "../../../../host/local/demo/kafka-client.ts";
 import { ErrorCode, errorName } from "../../../../src/base/error-code.ts";
-import { realTimers, withDeadline } from "../../../../workers/gateway/http/timers.ts";
+import { realTimers, withDeadline } from "../../../../workers/bindings/timers.ts";
 import { type KafkaSide, leaderOf } from "../../../harness/side/kafka-side.ts";
 import type { TopicInput, TopicOutput } from "../../../sim/linear/topic-model.ts";
 import type { Outcome } from "../checks/history.ts";

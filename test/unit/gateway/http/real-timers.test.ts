@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { realTimers } from "../../../../workers/gateway/http/timers.ts";
+import { realTimers } from "../../../../workers/bindings/timers.ts";
 
 beforeEach(() => {
   vi.useFakeTimers();

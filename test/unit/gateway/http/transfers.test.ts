@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { MEMORY, SIZE } from "../../../../src/limits/limits.ts";
-import { realTimers } from "../../../../workers/gateway/http/timers.ts";
+import { realTimers } from "../../../../workers/bindings/timers.ts";
 import { type NextPart, Transfers } from "../../../../workers/gateway/http/transfers.ts";
 import { GatewayMetrics } from "../../../../workers/gateway/metrics/gateway-metrics.ts";
 import { LiveGateway } from "../live-gateway.ts";

@@ -1,6 +1,6 @@
 /** Timers in virtual time, which jumps to the next timer when nothing else is left to run. */
 
-import type { Timers } from "../../../../workers/gateway/http/timers.ts";
+import type { Timers } from "../../../../workers/bindings/timers.ts";
 
 interface Pending {
   readonly dueMs: number;

@@ -2,7 +2,7 @@
 import { beforeEach, expect, test } from "vitest";
 import type { ApiReply, ApiRequest } from "../../../../src/controller/api/api.ts";
 import { PARKED } from "../../../../src/controller/api/parked.ts";
-import type { Timers } from "../../../../workers/gateway/http/timers.ts";
+import type { Timers } from "../../../../workers/bindings/timers.ts";
 import {
   type LeaderCache,
   LeaderClient,

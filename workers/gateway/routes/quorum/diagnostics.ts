@@ -2,10 +2,10 @@
 
 import { present } from "../../../../src/base/assert.ts";
 import type { ProbeReport } from "../../../../src/controller/api/probe.ts";
+import { withDeadline } from "../../../bindings/timers.ts";
 import { isLoopbackName } from "../../auth/access.ts";
 import { backupFolder, storedBackups } from "../../backup/stored-backups.ts";
 import { hostnameOf } from "../../http/origin.ts";
-import { withDeadline } from "../../http/timers.ts";
 import type { QuorumClient } from "../../quorum/quorum-client.ts";
 import { readMembers } from "../../quorum/read-members.ts";
 import { readProtection } from "../../quorum/read-protection.ts";

@@ -1,8 +1,8 @@
 /** Routes that have the voters verify their storage and compare their states. */
 
 import type { VerificationReport } from "../../../../src/controller/api/verification.ts";
+import { wait } from "../../../bindings/timers.ts";
 import { notFound } from "../../http/kafka-error.ts";
-import { wait } from "../../http/timers.ts";
 import type { QuorumClient } from "../../quorum/quorum-client.ts";
 import { CLUSTER } from "../../routing/cluster-path.ts";
 import { requiredAction } from "../../routing/permission.ts";

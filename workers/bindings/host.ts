@@ -1,0 +1,123 @@
+// The host on which the Worker runs (docs/internals/hosts.md). The local hosts describe themselves with variables, which only this
+// file reads.
+
+import { assert } from "../../src/base/assert.ts";
+import type { FormatDocument } from "../../src/controller/api/format-document.ts";
+import type { Salvaged } from "../../src/controller/node-event.ts";
+import type { ControllerProcess } from "./controller-rpc.ts";
+
+export type Host =
+  /** The hosted platform, or Miniflare in its place. Only here do controllers park, and do clusters have a registry. */
+  | { readonly kind: "cloudflare" }
+  /** `quorate start`: one local process runs all controllers and the gateway. */
+  | { readonly kind: "single-process"; readonly storage: LocalStorage }
+  | MachineHost
+  | MachineGatewayHost;
+
+/** The process of `quorate controller` or `quorate follow` with its one controller. */
+export interface MachineHost {
+  readonly kind: "machine";
+  readonly controllerId: number;
+  readonly storage: LocalStorage;
+  /** Opens Kafka connections to the other controllers. */
+  readonly dialer: Dialer;
+  /** See `NodeOptions.document`. */
+  readonly document: FormatDocument | undefined;
+  /** How the listeners are open to the network, for `quorate doctor`. */
+  readonly networkWarnings: readonly string[];
+}
+
+/** The gateway process of the same commands, which has no Durable Object. */
+export interface MachineGatewayHost {
+  readonly kind: "machine-gateway";
+  readonly controllerId: number;
+  readonly process: ControllerProcess;
+  readonly isFollower: boolean;
+}
+
+/** What a local host has done to the databases before it started this process. The records are by controller id. */
+export interface LocalStorage {
+  /** Why a database was replaced with an empty one. */
+  readonly lost: Readonly<Record<number, string>>;
+  /** See `NodeOptions.salvaged`. */
+  readonly salvaged: Readonly<Record<number, Salvaged>>;
+  /** Why a database was just copied into quarantine. */
+  readonly quarantined: Readonly<Record<number, string>>;
+  /** `NodeOptions.isStorageComplete`, for the first start of the controller in this process. */
+  readonly isComplete: boolean;
+}
+
+/** It ignores the address: workerd connects to the one in its configuration. */
+export interface Dialer {
+  connect(address: string): Socket;
+}
+
+/** The bindings that `host/workerd` and `host/controller` set. Texts are JSON unless they are an id or "true". Unset ones can be null. */
+interface HostVariables {
+  readonly IS_SINGLE_PROCESS?: string;
+  readonly CONTROLLER_ID?: string;
+  readonly DIALER?: Dialer;
+  readonly FORMAT_DOCUMENT?: string;
+  readonly NETWORK_WARNINGS?: readonly string[];
+  readonly PROCESS_OF_CONTROLLER?: ControllerProcess;
+  readonly IS_FOLLOWER?: string;
+  readonly LOST_STORAGE?: string | null;
+  readonly SALVAGED?: string | null;
+  readonly QUARANTINED_LOGS?: string | null;
+  readonly IS_STORAGE_COMPLETE?: string | null;
+}
+
+const hosts = new WeakMap<object, Host>();
+
+/** Parses the bindings of the Worker once. */
+export function hostOf(env: object): Host {
+  const host = hosts.get(env) ?? parseHost(env);
+  hosts.set(env, host);
+  return host;
+}
+
+export function isCloudflare(env: object): boolean {
+  return hostOf(env).kind === "cloudflare";
+}
+
+/** For code that only the controller of a machine runs. */
+export function machineOf(env: object): MachineHost {
+  const host = hostOf(env);
+  assert(host.kind === "machine", "this code runs only in the controller of a machine");
+  return host;
+}
+
+/** Undefined where the platform keeps the databases, and in a process without any. */
+export function localStorageOf(env: object): LocalStorage | undefined {
+  const host = hostOf(env);
+  return "storage" in host ? host.storage : undefined;
+}
+
+function parseHost(variables: HostVariables): Host {
+  const { PROCESS_OF_CONTROLLER: process, DIALER: dialer, FORMAT_DOCUMENT: document } = variables;
+  const controllerId = Number(variables.CONTROLLER_ID);
+  if (process !== undefined)
+    return {
+      kind: "machine-gateway",
+      controllerId,
+      process,
+      isFollower: variables.IS_FOLLOWER === "true",
+    };
+  if (dialer === undefined && variables.IS_SINGLE_PROCESS === undefined)
+    return { kind: "cloudflare" };
+  const storage = {
+    lost: JSON.parse(variables.LOST_STORAGE ?? "{}"),
+    salvaged: JSON.parse(variables.SALVAGED ?? "{}"),
+    quarantined: JSON.parse(variables.QUARANTINED_LOGS ?? "{}"),
+    isComplete: variables.IS_STORAGE_COMPLETE === "true",
+  };
+  if (dialer === undefined) return { kind: "single-process", storage };
+  return {
+    kind: "machine",
+    controllerId,
+    storage,
+    dialer,
+    document: document === undefined ? undefined : JSON.parse(document),
+    networkWarnings: variables.NETWORK_WARNINGS ?? [],
+  };
+}

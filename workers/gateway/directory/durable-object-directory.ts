@@ -1,0 +1,79 @@
+// Calls the controllers of this deployment: frequent reads in batches, everything else in calls of its own.
+
+import type { ApiReply, ApiRequest } from "../../../src/controller/api/api.ts";
+import { isBatchedRead, isCoalescedLogRead, lacksOffset } from "../../bindings/batched-reads.ts";
+import type { ControllerRpc } from "../../bindings/controller-rpc.ts";
+import { controllerStub, deployedIds } from "../../bindings/controller-stub.ts";
+import type { Env } from "../../bindings/env.ts";
+import { hostOf } from "../../bindings/host.ts";
+import { learnVoters, type WithView } from "../../bindings/voter-view.ts";
+import { executionContext } from "../../bindings/wait-until.ts";
+import type { ControllerDirectory } from "../quorum/controller-directory.ts";
+import { controllerHostOf } from "./controller-host.ts";
+import { LogReadCoalescer } from "./log-read-coalescer.ts";
+import type { BatchingOptions } from "./read-batch.ts";
+import { ReadBatcher } from "./read-batcher.ts";
+
+/** A new stub of a controller for each call: a stub that failed may stay broken. */
+type StubOf = (id: number) => Omit<ControllerRpc, "fetch">;
+
+/** The reads that are sent to one controller in batches. */
+interface BatchedReads {
+  readonly metadata: ReadBatcher<ApiRequest, ApiReply>;
+  readonly log: LogReadCoalescer<ApiRequest, ApiReply>;
+}
+
+function batchedReads(stubOf: StubOf, id: number): BatchedReads {
+  const options: BatchingOptions<ApiRequest, ApiReply> = {
+    nowMs: Date.now,
+    waitUntil: (work) => executionContext.waitUntil?.(work),
+    send: async (reads) => (await stubOf(id).reads(reads)) as readonly ApiReply[],
+  };
+  const log = new LogReadCoalescer({ ...options, wait: (ms) => scheduler.wait(ms) });
+  return { metadata: new ReadBatcher(options), log };
+}
+
+/** Returns the function that calls a controller through its stubs. */
+export function batchingCalls(
+  stubOf: StubOf,
+): (id: number, request: ApiRequest) => Promise<ApiReply> {
+  const readsByController = new Map<number, BatchedReads>();
+  const readsOf = (id: number): BatchedReads => {
+    const known = readsByController.get(id) ?? batchedReads(stubOf, id);
+    readsByController.set(id, known);
+    return known;
+  };
+  return async (id, request) => {
+    if (isBatchedRead(request)) {
+      // A read that waited for an offset would delay the replies to all others in the call.
+      const reply = await readsOf(id).metadata.read({ ...request, waits: false });
+      if (!lacksOffset(reply, request)) return reply;
+    } else if (isCoalescedLogRead(request)) {
+      return readsOf(id).log.read(JSON.stringify({ ...request, sender: null }), request);
+    }
+    return (await stubOf(id).api(request)) as ApiReply;
+  };
+}
+
+/** The voters among the Durable Objects of a deployment, as far as this isolate knows them (`voter-view.ts`). */
+export function directoryOf(env: Env): ControllerDirectory {
+  const send = batchingCalls((id) => {
+    const stub = controllerStub(env, id);
+    if (stub === null) throw new Error(`Cannot call controller ${id}: it is not deployed`);
+    return stub;
+  });
+  return {
+    host: controllerHostOf(env),
+    isSingleProcess: hostOf(env).kind === "single-process",
+    ids: () => deployedIds(env),
+    call: async (id: number, request: ApiRequest): Promise<ApiReply> => {
+      if (env.CLUSTER?.record === null) return { kind: "not-formatted" };
+      // A call would create the object of any other id.
+      if (!deployedIds(env).includes(id)) return { kind: "not-controller", leaderId: -1, epoch: 0 };
+      const reply = await send(id, request);
+      learnVoters((reply as WithView).view, env);
+      if (env.CLUSTER !== undefined && "isAbsent" in reply) env.CLUSTER.isStale = true;
+      return reply;
+    },
+  };
+}

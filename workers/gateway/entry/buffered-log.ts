@@ -1,0 +1,32 @@
+/**
+ * Buffers the request lines on local hosts, where a write to the log takes a fifth of the time of a read. They are written up
+ * to 20 ms late, and those in the buffer are lost when the process is killed. Audit lines must therefore not pass through it.
+ */
+
+import { executionContext } from "../../bindings/wait-until.ts";
+
+const MAX_LINES = 512;
+const MAX_DELAY_MS = 20;
+
+export class BufferedLog {
+  #lines: string[] = [];
+
+  /** Adds a line during a request. Without waitUntil, which keeps a later write alive, it is written at once. */
+  write(line: string): void {
+    this.#lines.push(line);
+    const { waitUntil } = executionContext;
+    if (waitUntil === null || this.#lines.length >= MAX_LINES) this.#flush();
+    else if (this.#lines.length === 1) waitUntil(this.#flushLater());
+  }
+
+  async #flushLater(): Promise<void> {
+    await scheduler.wait(MAX_DELAY_MS);
+    this.#flush();
+  }
+
+  #flush(): void {
+    if (this.#lines.length === 0) return;
+    console.log(this.#lines.join("\n"));
+    this.#lines = [];
+  }
+}

@@ -1,0 +1,117 @@
+// The Cron Trigger of the gateway: stores a backup in the R2 bucket BACKUPS, and deletes the oldest ones.
+
+import { clusterEnv, registryOf } from "../../bindings/cluster-env.ts";
+import { clusterField, type Env } from "../../bindings/env.ts";
+import { realTimers as timers } from "../../bindings/timers.ts";
+import { logLine } from "../../controller/log.ts";
+import { accessOf } from "../auth/access.ts";
+import { type Backup, openBackup } from "../backup/open-backup.ts";
+import {
+  backupFolder,
+  backupKey,
+  backupOrder,
+  storedBackups,
+  unchangedKey,
+} from "../backup/stored-backups.ts";
+import { directoryOf } from "../directory/durable-object-directory.ts";
+import { DEFAULT_CALL_LIMITS, LeaderClient } from "../quorum/leader-client.ts";
+import { QuorumClient } from "../quorum/quorum-client.ts";
+import { RequestState } from "../quorum/request-state.ts";
+
+const DEFAULT_COUNT = "168";
+const PAGE_SIZE = 1000;
+const CONCURRENT_BACKUPS = 4;
+
+/** Backs up each active cluster. A failure of one fails the invocation after the others. */
+export async function storeBackups(
+  { scheduledTime }: ScheduledController,
+  env: Env,
+): Promise<void> {
+  const waiting = backupOrder(await clustersOf(env), scheduledTime);
+  const errors: unknown[] = [];
+  const work = async (): Promise<void> => {
+    for (let next = waiting.pop(); next !== undefined; next = waiting.pop())
+      await storeBackup(scheduledTime, next).catch((error: unknown) => errors.push(error));
+  };
+  await Promise.all(Array.from({ length: CONCURRENT_BACKUPS }, work));
+  if (errors.length > 0) throw errors[0];
+}
+
+async function clustersOf(env: Env): Promise<Env[]> {
+  const clusters: Env[] = [];
+  for (let after: string | undefined = ""; after !== undefined; ) {
+    const page = await registryOf(env).list(after, PAGE_SIZE);
+    for (const record of page)
+      if (record.state === "active") clusters.push(clusterEnv(env, record));
+    after = page[PAGE_SIZE - 1]?.name;
+  }
+  return clusters;
+}
+
+/**
+ * Does nothing before the cluster exists. Logs `backup-stored`, or `backup-skipped` if the newest backup has the whole log, or
+ * logs `backup-failed` and fails the invocation.
+ */
+async function storeBackup(scheduledTime: number, env: Env): Promise<void> {
+  try {
+    const { BACKUPS: bucket, BACKUP_COUNT: count = DEFAULT_COUNT } = env;
+    if (bucket === undefined) throw new Error("The R2 binding BACKUPS is missing");
+    // One page of R2's list has up to 1,000 keys.
+    if (!/^[1-9]\d{0,2}$/.test(count))
+      throw new Error(`Invalid BACKUP_COUNT=${count}. Allowed: 1 to 999`);
+    const quorumClient = quorumClientOf(env);
+    const clusterId = await quorumClient.clusterId();
+    if (clusterId === null) return;
+    const folder = backupFolder(quorumClient.directory, clusterId);
+    const key = backupKey(folder, scheduledTime);
+    const keys = (await storedBackups(bucket, folder)).backups.map((object) => object.key);
+    const newest = keys.at(-1);
+    // The read of the cluster id has found the end of the log, without waking a parked cluster.
+    const { offset = -1, epoch = -1 } = quorumClient.request.asOf ?? {};
+    const stored = newest === undefined ? null : await bucket.head(newest);
+    if (stored?.customMetadata?.logEnd === logEndText({ endOffset: offset + 1, epoch })) {
+      await bucket.put(unchangedKey(folder), "");
+      logLine("backup-skipped", { key: stored.key, ...clusterField(env) });
+      return;
+    }
+    const backup = await openBackup(quorumClient);
+    await upload(bucket, key, backup);
+    const expired = [...new Set([...keys, key])].sort().slice(0, -Number(count));
+    if (expired.length > 0) await bucket.delete(expired);
+    const { sizeBytes } = backup;
+    logLine("backup-stored", { key, sizeBytes, deleted: expired.length, ...clusterField(env) });
+  } catch (error) {
+    logLine("backup-failed", { reason: (error as Error).message, ...clusterField(env) });
+    throw error;
+  }
+}
+
+function quorumClientOf(env: Env): QuorumClient {
+  const directory = directoryOf(env);
+  const leaderCache = { leaderId: null, clusterId: null };
+  const leaderClient = new LeaderClient(directory, leaderCache, timers, DEFAULT_CALL_LIMITS);
+  const options = { directory, leaderClient, leaderCache, timers, access: accessOf(env) };
+  return new QuorumClient(options, new RequestState());
+}
+
+/** R2 creates the object only if it receives all bytes. */
+async function upload(
+  bucket: R2Bucket,
+  key: string,
+  { sizeBytes, logEnd, nextPart }: Backup,
+): Promise<void> {
+  const parts = new ReadableStream<Uint8Array>({
+    async pull(controller) {
+      const part = await nextPart();
+      if (part === null) controller.close();
+      else controller.enqueue(part);
+    },
+  });
+  const { readable, writable } = new FixedLengthStream(sizeBytes);
+  const customMetadata = { logEnd: logEndText(logEnd) };
+  await Promise.all([parts.pipeTo(writable), bucket.put(key, readable, { customMetadata })]);
+}
+
+function logEndText({ endOffset, epoch }: Backup["logEnd"]): string {
+  return `${endOffset}-${epoch}`;
+}

@@ -1,0 +1,56 @@
+/** Serves the files of the web console. They contain no data of the cluster, so they need no authentication. */
+
+import type { Env } from "../../bindings/env.ts";
+import { SECURITY_HEADERS } from "../http/security-headers.ts";
+import { PublicFile } from "../routing/public-file.ts";
+
+const SCREEN = "/(?:log|compare|tour|docs|(?:topics|brokers)(?:/[^?]*)?)?";
+/** Every request is tested, and a pattern costs less than parsing its URL. */
+const CONSOLE_URL = urlPattern(SCREEN);
+/** With a registry, there are also the list of the clusters and the screens of each one. */
+const DEPLOYMENT_URL = urlPattern(
+  `${SCREEN}|/clusters(?:/|/[a-z0-9][a-z0-9-]{0,62}(?:${SCREEN})?)?`,
+);
+
+function urlPattern(pages: string): RegExp {
+  return new RegExp(`^\\w+://[^/]+(?:(/assets/[^?]+)|${pages})(?:\\?|$)`);
+}
+
+const POLICY =
+  "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+const MEDIA_TYPES: Readonly<Record<string, string>> = {
+  js: "text/javascript",
+  css: "text/css",
+  svg: "image/svg+xml",
+};
+
+/** Returns a function that finds the page, for the path of any screen, or one of its files; null for all other requests. */
+export function consoleOf(
+  texts: Readonly<Record<string, string>>,
+): (request: Request, env: Env) => PublicFile | null {
+  const files = new Map(
+    Object.entries(texts).map(([path, text]) => [
+      path,
+      new PublicFile(() => text, headersOf(path)),
+    ]),
+  );
+  const markedPage = () => texts["/"]?.replace("<body>", "<body data-has-registry>") ?? "";
+  const deploymentPage = new PublicFile(markedPage, headersOf("/"));
+  return ({ url, method }, { REGISTRY: registry }) => {
+    const match = (registry === undefined ? CONSOLE_URL : DEPLOYMENT_URL).exec(url);
+    if (match === null || (method !== "GET" && method !== "HEAD")) return null;
+    if (match[1] === undefined && registry !== undefined) return deploymentPage;
+    return files.get(match[1] ?? "/") ?? null;
+  };
+}
+
+function headersOf(path: string): Record<string, string> {
+  return {
+    ...SECURITY_HEADERS,
+    "Content-Security-Policy": POLICY,
+    "Content-Type": `${MEDIA_TYPES[path.split(".")[1] ?? ""] ?? "text/html"}; charset=utf-8`,
+    "Cache-Control": path === "/" ? "no-cache" : "public, max-age=31536000, immutable",
+    Vary: "Accept-Encoding",
+  };
+}

@@ -1,0 +1,146 @@
+// Finds the bindings of a cluster by its name: in this isolate, and otherwise in the registry. What it finds can be out of date.
+// That gives no access, because the objects of a cluster know themselves whether it is deleted.
+//
+// Any client can invent names, so lookups have a limited rate. Each lookup also returns the names of all clusters. One lookup
+// therefore answers all waiting requests for invented names, and each real name has a rate of its own, which they cannot use up.
+
+import { BoundedCache } from "../../../src/base/bounded-cache.ts";
+import { RATE } from "../../../src/limits/limits.ts";
+import { RateLimit } from "../../../src/limits/rate-limit.ts";
+import { clusterEnv, registryCopyOf, registryOf } from "../../bindings/cluster-env.ts";
+import type { ClusterRecord } from "../../bindings/cluster-record.ts";
+import type { Env } from "../../bindings/env.ts";
+import { realTimers, type Timers, wait, withDeadline } from "../../bindings/timers.ts";
+import { executionContext } from "../../bindings/wait-until.ts";
+import { unavailable } from "../http/kafka-error.ts";
+
+const MAX_CLUSTERS = 1000;
+const FRESH_MS = 60_000;
+const TIMEOUT_MS = 2000;
+/** How long a request waits for its turn: until the copy has replied in place of a registry that hangs. */
+const MAX_WAIT_MS = 2 * TIMEOUT_MS;
+/** A request polls for the lookup of another one, because the platform ends a request that waits for no event of its own. */
+const POLL_MS = 50;
+/** The key of the rate that all unlisted names share. */
+const UNLISTED = "";
+
+interface Entry {
+  readonly env: Env;
+  readonly record: ClusterRecord;
+  checkedMs: number;
+}
+
+/** The active clusters at one version of the registry. */
+interface Listing {
+  readonly version: number;
+  readonly names: ReadonlySet<string>;
+  /** The number of the last lookup that has confirmed it. */
+  readonly lookup: number;
+}
+
+export class ClusterResolver {
+  /** The bindings for every name that has no active cluster. */
+  readonly vacant: Env;
+  readonly deployment: Env;
+  readonly #timers: Timers;
+  readonly #entries = new BoundedCache<string, Entry>(MAX_CLUSTERS);
+  readonly #rate = new RateLimit(RATE.registryLookupsPerSecond);
+  #listing: Listing = { version: -1, names: new Set(), lookup: 0 };
+  #startedLookups = 0;
+
+  constructor(deployment: Env, timers: Timers = realTimers) {
+    this.deployment = deployment;
+    this.vacant = clusterEnv(deployment, null);
+    this.#timers = timers;
+  }
+
+  /**
+   * With `confirms`, asks the registry even for a fresh entry, as far as the rate allows. Throws 503 if this isolate does not know the
+   * name, and neither the registry nor its copy can tell.
+   */
+  async resolve(name: string, confirms = false): Promise<Env> {
+    const known = this.#entries.get(name);
+    if (known === undefined) {
+      return this.#find(name).catch(() => {
+        throw unavailable(`Cannot look up cluster ${name}. Nothing was changed.`);
+      });
+    }
+    const nowMs = this.#timers.nowMs();
+    const isFresh = !known.env.CLUSTER?.isStale && Math.abs(nowMs - known.checkedMs) < FRESH_MS;
+    if ((isFresh && !confirms) || this.#rate.take(name, nowMs) > 0) return known.env;
+    known.checkedMs = nowMs;
+    return keptAlive(this.#askRegistry(name).catch(() => known.env));
+  }
+
+  /** Returns the bindings for the newest known record with this name. */
+  learn(record: ClusterRecord): Env {
+    const known = this.#entries.get(record.name);
+    if (known !== undefined && known.record.version >= record.version) {
+      if (known.env.CLUSTER !== undefined) known.env.CLUSTER.isStale = false;
+      return known.env;
+    }
+    if (record.state !== "active") {
+      this.#entries.delete(record.name);
+      return this.vacant;
+    }
+    const env = clusterEnv(this.deployment, record);
+    return this.#entries.set(record.name, { env, record, checkedMs: this.#timers.nowMs() }).env;
+  }
+
+  /** Only a lookup that begins after the request shows that a name is vacant, so a new cluster is found at once everywhere. */
+  async #find(name: string): Promise<Env> {
+    const earlierLookups = this.#startedLookups;
+    for (let waitedMs = 0; waitedMs <= MAX_WAIT_MS; waitedMs += POLL_MS) {
+      const isListed = this.#listing.names.has(name);
+      if (!isListed && this.#listing.lookup > earlierLookups) return this.vacant;
+      if (this.#rate.take(isListed ? name : UNLISTED, this.#timers.nowMs()) === 0)
+        return keptAlive(this.#askRegistry(name).catch(() => this.#askCopy(name)));
+      await wait(this.#timers, POLL_MS);
+      const learned = this.#entries.get(name);
+      if (learned !== undefined) return learned.env;
+    }
+    throw new Error("no lookup has succeeded");
+  }
+
+  async #askRegistry(name: string): Promise<Env> {
+    const lookup = ++this.#startedLookups;
+    const known = this.#entries.get(name);
+    const before = this.#listing;
+    const { record, version, names } = await this.#timed(
+      registryOf(this.deployment).lookUp(name, before.version),
+    );
+    if (lookup > this.#listing.lookup)
+      this.#listing = { version, names: names === null ? before.names : new Set(names), lookup };
+    if (record !== null) return this.learn(record);
+    if (this.#entries.get(name) === known) this.#entries.delete(name);
+    return this.vacant;
+  }
+
+  /** The copy can lack a new cluster, so it gives real names their own rate, but cannot show that a name is vacant. */
+  async #askCopy(name: string): Promise<Env> {
+    const { record, names } = await this.#timed(registryCopyOf(this.deployment).lookUp(name, -1));
+    const listed = new Set([...this.#listing.names, ...(names ?? [])]);
+    this.#listing = { ...this.#listing, names: listed, version: -1 };
+    if (record === null) throw new Error("the copy of the registry lacks the name");
+    return this.learn(record);
+  }
+
+  #timed<T>(call: Promise<T>): Promise<T> {
+    return withDeadline(this.#timers, TIMEOUT_MS, call);
+  }
+}
+
+/** Other requests wait for the result of a lookup, so it must arrive even if the client of this one disconnects. */
+function keptAlive(lookup: Promise<Env>): Promise<Env> {
+  executionContext.waitUntil?.(lookup.catch(() => undefined));
+  return lookup;
+}
+
+let resolver: ClusterResolver | undefined;
+
+/** The resolver of this isolate. The platform passes the same `env` object with each request. */
+export function resolverOf(env: Env): ClusterResolver {
+  const deployment = env.CLUSTER?.deployment ?? env;
+  if (resolver?.deployment !== deployment) resolver = new ClusterResolver(deployment);
+  return resolver;
+}

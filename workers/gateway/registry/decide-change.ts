@@ -1,0 +1,202 @@
+// Decides how a request changes the record of a cluster. It changes nothing itself.
+
+import {
+  DEFAULT_ADMIN_PRINCIPAL,
+  superUsersProblem,
+} from "../../../src/controller/config/administrator.ts";
+import {
+  controllerConfig,
+  DEPLOYMENT_ID_PROPERTY,
+} from "../../../src/controller/config/controller-config.ts";
+import {
+  ignoredProperties,
+  OF_CLOUDFLARE,
+} from "../../../src/controller/properties/ignored-properties.ts";
+import { clusterEnv } from "../../bindings/cluster-env.ts";
+import type {
+  ClusterRecord,
+  ClusterSettings,
+  RegistryChange,
+  RegistryRefusal,
+} from "../../bindings/cluster-record.ts";
+import type { Env } from "../../bindings/env.ts";
+import { HOLD_MS } from "../../bindings/lifecycle.ts";
+import { deploymentProblem, listedIds, locationsOf } from "../../bindings/placement.ts";
+import { ADDRESS_HEADER, AUTHENTICATION_REQUIRED } from "../auth/access.ts";
+
+type Decision = ClusterRecord | RegistryRefusal;
+
+export interface ChangeScope {
+  readonly env: Env;
+  readonly name: string;
+  readonly nowMs: number;
+  /** The key of a new cluster. */
+  readonly newKey: string;
+}
+
+const OF_DEPLOYMENT = [AUTHENTICATION_REQUIRED, ADDRESS_HEADER, DEPLOYMENT_ID_PROPERTY];
+const DEFAULT_GRACE_SECONDS = 7 * 24 * 3600;
+/** Each id has an object, which every change of the cluster calls. */
+const MAX_ADDED_IDS = 24;
+/** They run beside the controllers of other clusters, and the limit on voters does not count them. */
+const MAX_JOINING_IDS = 3;
+
+/** Returns `record` itself if nothing changes. */
+export function decideChange(
+  record: ClusterRecord | null,
+  change: RegistryChange,
+  scope: ChangeScope,
+): Decision {
+  const { name, nowMs } = scope;
+  if (record === null && change.kind === "register") return newRecord(change.settings, scope);
+  if (record === null || ("key" in change && change.key !== record.key))
+    return { status: 404, message: `Cluster ${name} cannot be found.` };
+  if (change.kind === "delete") return deleted(record, change.purges, scope);
+  if (record.state === "purged")
+    return conflict(`The storage of cluster ${name} is being removed.`);
+  if (change.kind === "undelete")
+    return record.state === "active" ? record : { ...record, state: "active", dueMs: null };
+  if (record.state === "deleted")
+    return conflict(`Cluster ${name} is deleted. Undelete it, or purge it to free its name.`);
+  switch (change.kind) {
+    case "register":
+      return hasSettings(record, change.settings)
+        ? record
+        : conflict(
+            `Cluster ${name} exists with other settings. Choose another name, or repeat the original settings.`,
+          );
+    case "update": {
+      const { properties = record.properties, expiresInMs } = change.settings;
+      const dueMs = expiresInMs === undefined ? record.dueMs : dueOf(expiresInMs, nowMs);
+      return validated({ ...record, properties: sorted(properties), dueMs }, scope.env);
+    }
+    case "add-controller":
+      return withController(record, change.id, nowMs);
+    case "set-voters":
+      return { ...withoutJoining(record, change.voters), voters: change.voters };
+    case "remove-controller": {
+      // An earlier deletion can only have found the object before its creation.
+      const ended = record.joining.filter(
+        ({ id, requestedMs }) => id === change.id && nowMs - requestedMs >= HOLD_MS,
+      );
+      return withoutJoining(record, ended);
+    }
+  }
+}
+
+function deleted(record: ClusterRecord, purges: boolean, { env, nowMs }: ChangeScope): Decision {
+  if (purges) return { ...record, state: "purged", dueMs: null };
+  if (record.state !== "active") return record;
+  const text = String(env.DELETION_GRACE_SECONDS);
+  const seconds = /^\d{1,9}$/.test(text) ? Number(text) : DEFAULT_GRACE_SECONDS;
+  return { ...record, state: "deleted", dueMs: nowMs + 1000 * seconds };
+}
+
+function withoutJoining(record: ClusterRecord, ended: readonly { id: number }[]): ClusterRecord {
+  const { joining } = record;
+  const others = joining.filter((one) => !ended.some(({ id }) => id === one.id));
+  return others.length === joining.length ? record : { ...record, joining: others };
+}
+
+function withController(record: ClusterRecord, id: number, requestedMs: number): Decision {
+  const { controllerIds, addedIds } = record;
+  const { joining: others } = withoutJoining(record, [{ id }]);
+  if (others.length >= MAX_JOINING_IDS) {
+    const ids = others.map((one) => one.id).join(", ");
+    return invalid(
+      `Controllers ${ids} have not become voters yet. Add or remove one of them first`,
+    );
+  }
+  // Always a new version, so that an object that has lost its record gets it again.
+  const joining = { ...record, joining: [...others, { id, requestedMs }] };
+  if (controllerIds.includes(id) || addedIds.includes(id)) return joining;
+  if (addedIds.length < MAX_ADDED_IDS) return { ...joining, addedIds: [...addedIds, id] };
+  return invalid(
+    `A cluster can use at most ${MAX_ADDED_IDS} controller ids besides its first ones. Reuse the id of a removed controller`,
+  );
+}
+
+function newRecord(settings: ClusterSettings, { env, name, nowMs, newKey }: ChangeScope): Decision {
+  const problem = deploymentProblem(env);
+  if (problem !== null) return invalid(`${problem}. Correct wrangler.toml and deploy again`);
+  const { jurisdiction = null, properties = {}, expiresInMs = null } = settings;
+  const defaultIds = listedIds(env);
+  const size = settings.size ?? (settings.controllerIds ?? defaultIds).length;
+  const nextIds = Array.from({ length: size }, (_, index) => Math.max(...defaultIds) + 1 + index);
+  const controllerIds = settings.controllerIds ?? [...defaultIds, ...nextIds].slice(0, size);
+  if (controllerIds.length !== size)
+    return invalid(`The size is ${size}, but ${controllerIds.length} controller ids are given`);
+  // The default regions may be outside of a jurisdiction.
+  const hints = settings.regions ?? (jurisdiction === null ? locationsOf(env) : []);
+  const record: ClusterRecord = {
+    name,
+    key: newKey,
+    version: 0,
+    state: "active",
+    controllerIds,
+    regions: inTurn(hints, size),
+    jurisdiction,
+    properties: sorted(properties),
+    addedIds: [],
+    joining: [],
+    voters: [],
+    createdMs: nowMs,
+    dueMs: dueOf(expiresInMs, nowMs),
+  };
+  return validated(record, env);
+}
+
+function hasSettings(record: ClusterRecord, settings: ClusterSettings): boolean {
+  const { size, controllerIds, regions, jurisdiction, properties } = settings;
+  const { length } = record.controllerIds;
+  return [
+    [size, length],
+    [controllerIds?.toSorted(), record.controllerIds.toSorted()],
+    [regions && inTurn(regions, length), record.regions],
+    [jurisdiction, record.jurisdiction],
+    [properties && sorted(properties), record.properties],
+  ].every(([given, own]) => given === undefined || JSON.stringify(given) === JSON.stringify(own));
+}
+
+/** An invalid property would stop all controllers of the cluster. */
+function validated(record: ClusterRecord, env: Env): Decision {
+  const own = new Map(Object.entries(record.properties));
+  const shared = OF_DEPLOYMENT.find((name) => own.has(name));
+  if (shared !== undefined) return invalid(`${shared} can only be set for the whole deployment`);
+  if (own.has("delegation.token.secret.key"))
+    return invalid("delegation.token.secret.key is a secret, which the registry does not store");
+  const { unknown, withoutEffect } = ignoredProperties(own, null);
+  const [ignored] = [...unknown, ...withoutEffect].filter((name) => !OF_CLOUDFLARE.has(name));
+  if (ignored !== undefined)
+    return invalid(`The property ${ignored} has no effect. See docs/reference/configuration.md`);
+  try {
+    const config = controllerConfig(clusterEnv(env, record).CONTROLLER_PROPERTIES);
+    const setsRights = own.has("authorizer.class.name") || own.has("super.users");
+    const problem = setsRights ? superUsersProblem(config, DEFAULT_ADMIN_PRINCIPAL) : null;
+    return problem === null ? record : { status: 400, message: problem };
+  } catch (error) {
+    if (error instanceof RangeError) return invalid(error.message);
+    throw error;
+  }
+}
+
+function inTurn(hints: readonly string[], length: number): string[] {
+  if (hints.length === 0) return [];
+  return Array.from({ length }, (_, index) => hints[index % hints.length] ?? "");
+}
+
+function sorted(properties: ClusterRecord["properties"]): ClusterRecord["properties"] {
+  return Object.fromEntries(Object.entries(properties).sort(([a], [b]) => (a < b ? -1 : 1)));
+}
+
+function dueOf(expiresInMs: number | null, nowMs: number): number | null {
+  return expiresInMs === null ? null : nowMs + expiresInMs;
+}
+
+function invalid(reason: string): RegistryRefusal {
+  return { status: 400, message: `${reason}.` };
+}
+
+function conflict(reason: string): RegistryRefusal {
+  return { status: 409, message: `${reason} Nothing was changed.` };
+}

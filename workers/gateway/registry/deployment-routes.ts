@@ -1,0 +1,101 @@
+/** The routes of a deployment with a registry: those of one cluster, of which two register it first, and those of the registry. */
+
+import * as v from "valibot";
+import { present } from "../../../src/base/assert.ts";
+import { type ClusterSettings, DEFAULT_CLUSTER } from "../../bindings/cluster-record.ts";
+import type { Env } from "../../bindings/env.ts";
+import { basePathOf, clusterNameOf } from "../http/base-path.ts";
+import { badRequest } from "../http/kafka-error.ts";
+import { CLUSTER_ROUTES } from "../route-table.ts";
+import { CREATION_FIELDS, checkCreation } from "../routes/clusters.ts";
+import { documentOf } from "../routes/documents.ts";
+import type { GatewayContext } from "../routing/gateway-context.ts";
+import { fields } from "../routing/input.ts";
+import type { Route } from "../routing/route.ts";
+import { Call } from "../routing/route-context.ts";
+import { resolverOf } from "./cluster-resolver.ts";
+import {
+  canManage,
+  changeCluster,
+  clusterName,
+  clusterUrl,
+  registryRoutes,
+  requireDeploymentToken,
+  SETTINGS,
+  settingsOf,
+} from "./registry-routes.ts";
+
+const DEFAULT_PORT = 9093;
+
+const creation = fields({
+  name: v.optional(v.pipe(clusterName, v.description("Default: that in the URL, or `default`."))),
+  ...SETTINGS,
+  ...CREATION_FIELDS,
+});
+
+/** Registers a cluster unless it exists, and directs the rest of the request to its controllers. */
+async function enter(context: GatewayContext, name: string, settings: ClusterSettings) {
+  const record = await changeCluster(context, name, { kind: "register", settings });
+  context.get("useCluster")(resolverOf(context.env as Env).learn(record));
+}
+
+function creatingAnyCluster(single: Route): Route {
+  return {
+    ...single,
+    summary: "Create a cluster",
+    description:
+      "Takes the token of the deployment. The response has the base URL of the cluster and its first access token. Repeat an interrupted request to finish it. If the response was lost, the same request returns the same token, as long as that is valid.",
+    body: creation,
+    async handle(call) {
+      const { context, quorumClient } = call;
+      const given = call.body as v.InferOutput<typeof creation>;
+      const own = clusterNameOf(context.req.url);
+      const name = given.name ?? own ?? DEFAULT_CLUSTER;
+      // The administrator of a cluster learns that it exists, as on every other host.
+      if (given.name === undefined && !canManage(quorumClient)) return single.handle(call);
+      await requireDeploymentToken(quorumClient);
+      if (own !== null && own !== name)
+        throw badRequest(`Field "name" must be ${own}, as in the URL.`);
+      const { controllers, first_port = controllers ? undefined : DEFAULT_PORT } = given;
+      const body = { ...given, first_port };
+      checkCreation(body);
+      const controller_ids = given.controller_ids ?? controllers?.map(({ id }) => id);
+      await enter(context, name, settingsOf({ ...given, controller_ids }));
+      if (name !== DEFAULT_CLUSTER) call.request.basePath = basePathOf(name);
+      const parts = { clusterId: "", params: {}, query: {}, body };
+      const response = await single.handle(new Call(context, parts) as typeof call);
+      const url = clusterUrl(context, name);
+      const added = { name, url, bridge_command: `quorate bridge --url ${url}` };
+      const headers = {
+        Location: present(response.headers.get("Location"), "a cluster has a URL"),
+      };
+      return context.json({ ...(await response.json<object>()), ...added }, 201, headers);
+    },
+  };
+}
+
+function restoringAnyCluster(single: Route): Route {
+  return {
+    ...single,
+    async handle(call) {
+      const { context, quorumClient } = call;
+      if (canManage(quorumClient) && (call.params as { position: number }).position === 0)
+        await enter(context, clusterNameOf(context.req.url) ?? DEFAULT_CLUSTER, {});
+      return single.handle(call);
+    },
+  };
+}
+
+const OTHERS: readonly Route[] = [
+  ...CLUSTER_ROUTES.map((one) => {
+    if (one.operationId === "createCluster") return creatingAnyCluster(one);
+    return one.operationId === "uploadRestorePart" ? restoringAnyCluster(one) : one;
+  }),
+  ...registryRoutes,
+];
+
+const { document, route } = documentOf(OTHERS);
+
+export const DEPLOYMENT_ROUTES: readonly Route[] = [...OTHERS, route];
+/** The OpenAPI document of these routes. */
+export const DEPLOYMENT_DOCUMENT = document;

@@ -1,0 +1,232 @@
+// The Durable Object with the records of all clusters. It stores a change first, and then delivers the record to the objects of
+// the cluster and to a second object of this class, which only keeps copies. Its alarm repeats failed deliveries, deletes expired
+// clusters, and purges deleted ones.
+
+import { DurableObject } from "cloudflare:workers";
+import { clusterEnv, registryCopyOf } from "../../bindings/cluster-env.ts";
+import type {
+  ClusterRecord,
+  Lookup,
+  RecordRpc,
+  RegistryChange,
+  RegistryCopyRpc,
+  RegistryRefusal,
+  RegistryRpc,
+} from "../../bindings/cluster-record.ts";
+import { localController } from "../../bindings/controller-stub.ts";
+import type { Env } from "../../bindings/env.ts";
+import { realTimers, withDeadline } from "../../bindings/timers.ts";
+import { listOf } from "../../controller/added-controllers.ts";
+import { errorText, logLine } from "../../controller/log.ts";
+import { decideChange } from "./decide-change.ts";
+
+const RETRY_MS = 10_000;
+const CALL_TIMEOUT_MS = 4000;
+/** For one alarm, whose calls to other objects are limited. */
+const MAX_DUE = 20;
+
+/** Why a controller may lack the newest record, by its id. */
+type Failures = ReadonlyMap<number, string>;
+/** Stands for the object with the list of the added controllers. */
+const LIST_ID = -1;
+
+interface Delivery {
+  /** For the objects that it creates. Null once it has begun: a later change needs another delivery. */
+  regions: Map<number, string | undefined> | null;
+  failures: Promise<Failures>;
+}
+
+export class RegistryObject extends DurableObject<Env> implements RegistryRpc, RegistryCopyRpc {
+  /** The last delivery of each cluster. They run in order, so that the copy ends with the newest record. */
+  readonly #deliveries = new Map<string, Delivery>();
+
+  constructor(ctx: DurableObjectState, env: Env) {
+    super(ctx, env);
+    // `alarm_ms` is the time of the next attempt while a record is not delivered, and its `dueMs` afterwards.
+    ctx.storage.sql.exec(`
+      CREATE TABLE IF NOT EXISTS clusters (name TEXT PRIMARY KEY, record TEXT NOT NULL, alarm_ms INTEGER) WITHOUT ROWID;
+      CREATE INDEX IF NOT EXISTS by_alarm ON clusters (alarm_ms) WHERE alarm_ms IS NOT NULL`);
+  }
+
+  async find(name: string): Promise<ClusterRecord | null> {
+    return this.#get(name);
+  }
+
+  async lookUp(name: string, knownVersion: number): Promise<Lookup> {
+    const version = this.#version();
+    const query = "SELECT name FROM clusters WHERE json_extract(record, '$.state') = 'active'";
+    const rows =
+      version === knownVersion ? null : this.ctx.storage.sql.exec<{ name: string }>(query);
+    return { names: rows && Array.from(rows, (row) => row.name), record: this.#get(name), version };
+  }
+
+  async copy(record: ClusterRecord): Promise<void> {
+    if (record.state === "active") this.#put(record, null);
+    else this.#remove(record.name);
+  }
+
+  async list(after: string, limit: number): Promise<readonly ClusterRecord[]> {
+    return this.#select("name > ? ORDER BY name LIMIT ?", after, limit);
+  }
+
+  async change(name: string, change: RegistryChange): Promise<ClusterRecord | RegistryRefusal> {
+    const record = this.#apply(name, change);
+    if ("status" in record) return record;
+    const failure = await this.#deliver(name, change);
+    if (failure === null) return record;
+    const message = `The change is stored, but has not reached every controller: ${failure}. The registry keeps trying.`;
+    return { status: 503, message };
+  }
+
+  override async alarm(): Promise<void> {
+    const nowMs = Date.now();
+    const due = this.#select("alarm_ms <= ? ORDER BY alarm_ms LIMIT ?", nowMs, MAX_DUE);
+    const handled = due.map(({ name, state, dueMs }) => {
+      if (dueMs !== null && dueMs <= nowMs)
+        this.#apply(name, { kind: "delete", purges: state !== "active" });
+      this.#schedule(name, nowMs + RETRY_MS);
+      return this.#deliver(name, null);
+    });
+    await Promise.all(handled);
+    this.#setAlarm();
+  }
+
+  #apply(name: string, change: RegistryChange): ClusterRecord | RegistryRefusal {
+    const before = this.#get(name);
+    const newKey = crypto.randomUUID().replaceAll("-", "");
+    const decided = decideChange(before, change, {
+      env: this.env,
+      name,
+      nowMs: Date.now(),
+      newKey,
+    });
+    if ("status" in decided || decided === before) return decided;
+    const refusal = before === null ? this.#jurisdictionRefusal(decided) : null;
+    if (refusal !== null) return refusal;
+    logLine("cluster-changed", { cluster: name, change: change.kind, state: decided.state });
+    return this.#store(decided);
+  }
+
+  /** Such a cluster could neither be created nor purged. */
+  #jurisdictionRefusal(record: ClusterRecord): RegistryRefusal | null {
+    if (record.jurisdiction === null) return null;
+    try {
+      localController(clusterEnv(this.env, record), record.controllerIds[0] ?? 0);
+      return null;
+    } catch (error) {
+      return { status: 400, message: `Cannot use the jurisdiction: ${errorText(error)}` };
+    }
+  }
+
+  #store(changed: ClusterRecord): ClusterRecord {
+    const record = { ...changed, version: this.#version() + 1 };
+    this.ctx.storage.kv.put("version", record.version);
+    // The changes that a cluster's administrator causes must not postpone its expiry.
+    this.#put(record, Math.min(Date.now() + RETRY_MS, record.dueMs ?? Number.POSITIVE_INFINITY));
+    this.#setAlarm();
+    return record;
+  }
+
+  /** Returns why a controller may lack the newest record; null if all have it. */
+  async #deliver(name: string, change: RegistryChange | null): Promise<string | null> {
+    const last = this.#deliveries.get(name);
+    // Changes share the waiting delivery, or one cluster could keep the alarm from the expiries of others.
+    const { regions, failures } = last?.regions ? last : this.#enqueue(name, last);
+    const added = change?.kind === "add-controller" ? change : null;
+    if (added !== null && !regions?.has(added.id)) regions?.set(added.id, added.region);
+    // A voter must be replaceable while another one is down.
+    const reasonIn = (all: Failures) => (added === null ? [...all.values()][0] : all.get(added.id));
+    return failures.then((all) => reasonIn(all) ?? null, errorText);
+  }
+
+  #enqueue(name: string, earlier: Delivery | undefined): Delivery {
+    const regions = new Map<number, string | undefined>();
+    const run = async (): Promise<Failures> => {
+      await earlier?.failures.catch(() => null);
+      delivery.regions = null;
+      try {
+        return await this.#deliverNewest(name, regions);
+      } finally {
+        if (this.#deliveries.get(name) === delivery) this.#deliveries.delete(name);
+      }
+    };
+    const delivery: Delivery = { regions, failures: run() };
+    this.#deliveries.set(name, delivery);
+    return delivery;
+  }
+
+  async #deliverNewest(name: string, regions: NonNullable<Delivery["regions"]>): Promise<Failures> {
+    const failures = new Map<number, string>();
+    const record = this.#get(name);
+    if (record === null) return failures;
+    const [copyFailure] = await Promise.all([
+      failureOf(registryCopyOf(this.env).copy(record)),
+      ...[...record.controllerIds, ...record.addedIds].map(async (id) => {
+        const failure = await failureOf(this.#configure(record, id, regions.get(id)));
+        if (failure !== null) failures.set(id, failure);
+      }),
+    ]);
+    // Last, because a controller that still runs relies on this list.
+    if (record.state === "purged" && failures.size === 0) {
+      const failure = await failureOf(listOf(clusterEnv(this.env, record)).configure(record));
+      if (failure !== null) failures.set(LIST_ID, failure);
+    }
+    // A change succeeds without the copy, which the next attempt updates.
+    const [reason = copyFailure] = failures.values();
+    if (reason !== null) logLine("cluster-delivery-failed", { cluster: name, reason });
+    else if (this.#get(name)?.version === record.version) this.#complete(record);
+    return failures;
+  }
+
+  #configure(record: ClusterRecord, id: number, region: string | undefined): Promise<void> {
+    const env = clusterEnv(this.env, record);
+    const send = () => (localController(env, id, region) as unknown as RecordRpc).configure(record);
+    // A controller that restarts for the record ends the call with an error. Its next instance confirms it.
+    return send().catch(send);
+  }
+
+  #complete({ name, state, dueMs }: ClusterRecord): void {
+    if (state === "purged") this.#remove(name);
+    else this.#schedule(name, dueMs);
+    this.#setAlarm();
+  }
+
+  #version(): number {
+    return this.ctx.storage.kv.get<number>("version") ?? 0;
+  }
+
+  #put(record: ClusterRecord, alarmMs: number | null): void {
+    const row = [record.name, JSON.stringify(record), alarmMs];
+    this.ctx.storage.sql.exec("INSERT OR REPLACE INTO clusters VALUES (?, ?, ?)", ...row);
+  }
+
+  #remove(name: string): void {
+    this.ctx.storage.sql.exec("DELETE FROM clusters WHERE name = ?", name);
+  }
+
+  #schedule(name: string, alarmMs: number | null): void {
+    this.ctx.storage.sql.exec("UPDATE clusters SET alarm_ms = ? WHERE name = ?", alarmMs, name);
+  }
+
+  #setAlarm(): void {
+    const { storage } = this.ctx;
+    const query = "SELECT min(alarm_ms) AS next FROM clusters WHERE alarm_ms IS NOT NULL";
+    const { next } = storage.sql.exec<{ next: number | null }>(query).one();
+    // An alarm for the millisecond of the running one is lost.
+    void (next === null ? storage.deleteAlarm() : storage.setAlarm(Math.max(next, Date.now() + 1)));
+  }
+
+  #get(name: string): ClusterRecord | null {
+    return this.#select("name = ?", name)[0] ?? null;
+  }
+
+  #select(condition: string, ...values: (string | number)[]): ClusterRecord[] {
+    const query = `SELECT record FROM clusters WHERE ${condition}`;
+    const rows = this.ctx.storage.sql.exec<{ record: string }>(query, ...values).toArray();
+    return rows.map(({ record }) => JSON.parse(record));
+  }
+}
+
+function failureOf(work: Promise<void>): Promise<string | null> {
+  return withDeadline(realTimers, CALL_TIMEOUT_MS, work).then(() => null, errorText);
+}

@@ -1,0 +1,230 @@
+/** The routes that manage the clusters of a deployment. All need its token; no access token of a cluster is accepted. */
+
+import * as v from "valibot";
+import { registryOf } from "../../bindings/cluster-env.ts";
+import {
+  CLUSTER_NAME_PATTERN,
+  type ClusterRecord,
+  type ClusterSettings,
+  JURISDICTIONS,
+  type RegistryChange,
+} from "../../bindings/cluster-record.ts";
+import type { Env } from "../../bindings/env.ts";
+import { HINTS, MAX_CONTROLLERS } from "../../bindings/placement.ts";
+import { unauthenticated } from "../auth/bearer.ts";
+import { HttpError, notFound, unavailable } from "../http/kafka-error.ts";
+import { originOf } from "../http/origin.ts";
+import type { QuorumClient } from "../quorum/quorum-client.ts";
+import { type GatewayContext, publicUrl } from "../routing/gateway-context.ts";
+import {
+  areDistinct,
+  booleanText,
+  dictionary,
+  fields,
+  int32,
+  integer,
+  integerText,
+  listOf,
+  oneOf,
+  text,
+} from "../routing/input.ts";
+import { type Route, route } from "../routing/route.ts";
+import { REGISTRY_SCHEMAS } from "../schemas/registry-schemas.ts";
+import { resolverOf } from "./cluster-resolver.ts";
+
+const CLUSTERS = "/registry/clusters";
+const CLUSTER = `${CLUSTERS}/{cluster_name}`;
+
+export const clusterName = v.pipe(
+  v.string("must be a string"),
+  v.regex(
+    CLUSTER_NAME_PATTERN,
+    "must have 1 to 63 lowercase letters, digits and dashes, and not begin with a dash",
+  ),
+);
+const lifetime = v.pipe(
+  integer(1, 2 ** 31 - 1),
+  v.description("The cluster is deleted after this time."),
+);
+const properties = dictionary(text(255), text(4096), {
+  message: "must be an object of strings",
+  shape: { type: "string" },
+});
+
+/** The fields of a request that describe a new cluster. */
+export const SETTINGS = {
+  size: v.optional(v.picklist([1, 3, 5], "must be 1, 3 or 5")),
+  controller_ids: v.optional(
+    v.pipe(
+      listOf(int32, MAX_CONTROLLERS),
+      v.check((ids) => ids.length > 0 && areDistinct(ids, (id) => id), "must be distinct ids"),
+    ),
+  ),
+  regions: v.optional(listOf(oneOf(HINTS), MAX_CONTROLLERS)),
+  jurisdiction: v.optional(oneOf(JURISDICTIONS)),
+  properties: v.optional(properties),
+  expires_in_seconds: v.optional(lifetime),
+};
+
+export function settingsOf(
+  body: v.InferOutput<v.ObjectSchema<typeof SETTINGS, undefined>>,
+): ClusterSettings {
+  const { size, controller_ids: controllerIds, regions, jurisdiction, properties } = body;
+  const expiresInMs = body.expires_in_seconds && 1000 * body.expires_in_seconds;
+  return { size, controllerIds, regions, jurisdiction, properties, expiresInMs };
+}
+
+export function canManage({ request, access }: QuorumClient): boolean {
+  return request.hasBootstrapToken || !access.isRequired;
+}
+
+/** Throws 401 without the token of the deployment. */
+export async function requireDeploymentToken(quorumClient: QuorumClient): Promise<void> {
+  if (canManage(quorumClient)) return;
+  throw unauthenticated(
+    "Managing clusters needs the token of the deployment. Expected: Authorization: Bearer <the secret BOOTSTRAP_TOKEN>.",
+  );
+}
+
+/** Changes a record, and tells this isolate. Throws the refusal, or 503. */
+export async function changeCluster(
+  context: GatewayContext,
+  name: string,
+  change: RegistryChange,
+): Promise<ClusterRecord> {
+  const env = context.env as Env;
+  const result = await registryOf(env).change(name, change).catch(noResponse);
+  if ("status" in result) throw new HttpError(result.status, result.status, result.message);
+  resolverOf(env).learn(result);
+  return result;
+}
+
+function noResponse(): never {
+  throw unavailable("The outcome is unknown: the registry does not respond. Repeat the request.");
+}
+
+export function clusterUrl(context: GatewayContext, name: string): string {
+  return `${originOf(publicUrl(context))}/clusters/${name}`;
+}
+
+function recordJson(context: GatewayContext, record: ClusterRecord) {
+  const { name, state, voters, regions, jurisdiction, properties, dueMs } = record;
+  return {
+    kind: "RegisteredCluster",
+    name,
+    url: clusterUrl(context, name),
+    state,
+    controller_ids: voters.length > 0 ? voters.map(({ id }) => id) : record.controllerIds,
+    regions,
+    jurisdiction,
+    properties,
+    created_timestamp_ms: record.createdMs,
+    expiry_timestamp_ms: state === "active" ? dueMs : null,
+    purge_timestamp_ms: state === "deleted" ? dueMs : null,
+  };
+}
+
+const OF_REGISTRY = {
+  tag: "Registry",
+  createsCluster: true,
+  permission: "token",
+  authorizeFirst: requireDeploymentToken,
+} as const;
+const OF_CLUSTER = {
+  ...OF_REGISTRY,
+  path: CLUSTER,
+  params: { cluster_name: clusterName },
+  responses: { 200: { description: "The cluster.", schema: REGISTRY_SCHEMAS.RegisteredCluster } },
+  errors: [404, 409],
+} as const;
+const OF_CHANGE = { ...OF_CLUSTER, noIdempotencyReason: "it is safe to repeat without one." };
+
+async function respond(context: GatewayContext, name: string, change: RegistryChange) {
+  return context.json(recordJson(context, await changeCluster(context, name, change)));
+}
+
+const list = route({
+  ...OF_REGISTRY,
+  method: "GET",
+  path: CLUSTERS,
+  operationId: "listRegisteredClusters",
+  summary: "List the clusters of the deployment, also the deleted ones",
+  query: {
+    page_size: v.optional(integerText(1, 1000, "The maximum number of items."), "1000"),
+    page_token: v.optional(clusterName),
+  },
+  responses: {
+    200: { description: "A page, by name.", schema: REGISTRY_SCHEMAS.RegisteredClusterList },
+  },
+  async handle(call) {
+    const { context, query } = call;
+    const registry = registryOf(context.env as Env);
+    const records = await registry.list(query.page_token ?? "", query.page_size).catch(noResponse);
+    const self = `${originOf(publicUrl(context))}${CLUSTERS}`;
+    const last = records[query.page_size - 1]?.name;
+    const next = last && `${self}?page_size=${query.page_size}&page_token=${last}`;
+    const data = records.map((record) => recordJson(context, record));
+    return call.ok({ kind: "RegisteredClusterList", metadata: { self, next: next ?? null }, data });
+  },
+});
+
+const get = route({
+  ...OF_CLUSTER,
+  method: "GET",
+  operationId: "getRegisteredCluster",
+  summary: "Describe a cluster of the deployment",
+  async handle({ context, params: { cluster_name: name } }) {
+    const registry = registryOf(context.env as Env);
+    const record = await registry.find(name).catch(noResponse);
+    if (record === null) throw notFound(`Cluster ${name} cannot be found.`);
+    return context.json(recordJson(context, record));
+  },
+});
+
+const register = route({
+  ...OF_CHANGE,
+  method: "PUT",
+  operationId: "registerCluster",
+  summary: "Create empty controllers, as the target of a restore or an import",
+  body: fields(SETTINGS),
+  handle: ({ context, params, body }) =>
+    respond(context, params.cluster_name, { kind: "register", settings: settingsOf(body) }),
+});
+
+const update = route({
+  ...OF_CHANGE,
+  method: "PATCH",
+  operationId: "updateCluster",
+  summary: "Replace the properties or the expiry of a cluster",
+  description: "Other properties restart all its controllers. A null removes the expiry.",
+  body: fields({
+    properties: SETTINGS.properties,
+    expires_in_seconds: v.optional(v.nullable(lifetime)),
+  }),
+  handle({ context, params, body: { properties, expires_in_seconds: seconds } }) {
+    const settings = { properties, expiresInMs: seconds && 1000 * seconds };
+    return respond(context, params.cluster_name, { kind: "update", settings });
+  },
+});
+
+const remove = route({
+  ...OF_CHANGE,
+  method: "DELETE",
+  operationId: "deleteCluster",
+  summary: "Delete a cluster",
+  description: "Its controllers stop at once. Their storage is removed after the grace period.",
+  query: { purge: v.optional(booleanText("Remove the storage now, and free the name."), "false") },
+  handle: ({ context, params, query }) =>
+    respond(context, params.cluster_name, { kind: "delete", purges: query.purge }),
+});
+
+const undelete = route({
+  ...OF_CHANGE,
+  method: "POST",
+  path: `${CLUSTER}/undelete`,
+  operationId: "undeleteCluster",
+  summary: "Bring a deleted cluster back, without an expiry",
+  handle: ({ context, params }) => respond(context, params.cluster_name, { kind: "undelete" }),
+});
+
+export const registryRoutes: readonly Route[] = [list, get, register, update, remove, undelete];

@@ -1,0 +1,224 @@
+// Bounds the calls that a gateway in a process of its own has in flight at each controller. workerd runs everything that it has
+// read before it reads the next message of a voter, so this bound is what keeps HTTP clients from delaying the quorum.
+
+import { networkOf } from "../../src/base/ip-address.ts";
+import { type ApiReply, type ApiRequest, isChange } from "../../src/controller/api/api.ts";
+import type { RequestIdentity } from "../../src/controller/api/request-identity.ts";
+import { RATE, WORK } from "../../src/limits/limits.ts";
+import { RateLimit } from "../../src/limits/rate-limit.ts";
+import { textSize } from "../../src/state/model/text-size.ts";
+import { isBatchedRead, isCoalescedLogRead } from "../bindings/batched-reads.ts";
+import { type Timers, wait } from "../bindings/timers.ts";
+import { AcceptedTokens } from "../gateway/auth/accepted-tokens.ts";
+import { type Permit, Semaphore } from "../gateway/http/semaphore.ts";
+import type { ControllerDirectory } from "../gateway/quorum/controller-directory.ts";
+
+/** How many of `WORK.gatewayCalls` a read occupies. A page shares its call with no other read, and can have a megabyte. */
+export const READ_WEIGHT = { page: 8, other: 2 };
+/** Longer than any poll. */
+const LEASE_MS = 120_000;
+/** Smaller messages do not count towards the rate, because the number of calls in flight bounds them. */
+const LARGE_BYTES = 32 * 1024;
+/** The size of a number, or of the name of a field. */
+const VALUE_BYTES = 8;
+/** A poll beyond the limit returns within this time, also without records, and its client repeats it. */
+const SHORT_POLL_MS = 1000;
+/** A controller gives these replies only for a valid token. */
+const ACCEPTING_REPLIES: ReadonlySet<ApiReply["kind"]> = new Set([
+  "authenticated",
+  "log",
+  "maintenance-changed",
+  "result",
+  "token-changed",
+  "written",
+]);
+
+export type LogRequest = Extract<ApiRequest, { readonly kind: "log" }>;
+type Replies = readonly ApiReply[];
+
+/** One call to a controller. */
+interface Call {
+  readonly id: number;
+  /** The only request, or the first of several equal reads. */
+  readonly request: ApiRequest;
+  isAbandoned(): boolean;
+  /** `override` replaces that field in reads of the log. */
+  send(override?: { readonly maxWaitMs: 0 }): Promise<Replies>;
+}
+
+/** Changes wait for a commit and polls for a record, so neither may occupy the capacity for reads. */
+type InFlight = Record<"unverified" | "polls" | "changes" | "reads", Semaphore>;
+
+export class CallLimits {
+  readonly #timers: Timers;
+  readonly #waitUntil: (work: Promise<unknown>) => void;
+  readonly #byController = new Map<number, InFlight>();
+  readonly #acceptedTokens = new AcceptedTokens();
+  /** The work budget of a controller covers the computation of a reply, but not its transfer, and a cached reply needs only that. */
+  readonly #bytes = new RateLimit(RATE.gatewayBytesPerSecond, { burstSeconds: 0.25 });
+  /** Equal replies in one batch are one object, which is transferred once. */
+  readonly #charged = new WeakSet<object>();
+
+  /** `waitUntil` keeps a call going after its client has disconnected, because the controller still works on it. */
+  constructor(timers: Timers, waitUntil: (work: Promise<unknown>) => void) {
+    this.#timers = timers;
+    this.#waitUntil = waitUntil;
+  }
+
+  /** The same directory within the limits. A call that gets no turn in time is rejected, and not sent. */
+  around(directory: ControllerDirectory): ControllerDirectory {
+    return {
+      ...directory,
+      call: async (id, request, isAbandoned = () => false) => {
+        // Feeds share their calls, which then pass `feed`.
+        if (isCoalescedLogRead(request)) return directory.call(id, request);
+        const send: Call["send"] = async (override) => [
+          await directory.call(id, { ...request, ...override }),
+        ];
+        const [reply] = await this.#run({ id, request, isAbandoned, send });
+        return reply as ApiReply;
+      },
+    };
+  }
+
+  /** Sends the equal reads of feeds in one call, in the turn of the first one. */
+  feed(
+    id: number,
+    reads: readonly [LogRequest, ...LogRequest[]],
+    sendReads: (reads: readonly LogRequest[]) => Promise<Replies>,
+  ): Promise<Replies> {
+    const send: Call["send"] = (override) =>
+      sendReads(reads.map((read) => ({ ...read, ...override })));
+    return this.#run({ id, request: reads[0], isAbandoned: () => false, send });
+  }
+
+  #run(call: Call): Promise<Replies> {
+    const maxWaitMs = call.request.kind === "log" ? call.request.maxWaitMs : 0;
+    const replies = maxWaitMs > 0 ? this.#poll(call, maxWaitMs) : this.#callInTurn(call);
+    this.#waitUntil(replies.catch(() => undefined));
+    return replies;
+  }
+
+  /** Only a permitted read that has found no record becomes a poll, so that invalid tokens and large pages cannot avoid their limits. */
+  async #poll(call: Call, maxWaitMs: number): Promise<Replies> {
+    const first = await this.#callInTurn({ ...call, send: () => call.send({ maxWaitMs: 0 }) });
+    if (!first.every(isEmptyLog)) return first;
+    const { polls } = this.#inFlight(call.id);
+    const permit = polls.tryAcquire(1);
+    if (permit !== null) return this.#send(call).finally(() => polls.release(permit));
+    // All pauses end together, so that feeds then share their calls.
+    const leftMs = SHORT_POLL_MS - (this.#timers.nowMs() % SHORT_POLL_MS);
+    await wait(this.#timers, Math.min(maxWaitMs, leftMs));
+    return first;
+  }
+
+  async #callInTurn(call: Call): Promise<Replies> {
+    const sender = senderOf(call.request);
+    if (sender?.credentials && !this.#acceptedTokens.has(sender.credentials)) {
+      const { unverified } = this.#inFlight(call.id);
+      const permit = required(await unverified.acquire(networkOf(sender.host), 1));
+      try {
+        // An earlier call of the same burst may have verified the token by now.
+        if (!this.#acceptedTokens.has(sender.credentials)) return await this.#send(call);
+      } finally {
+        unverified.release(permit);
+      }
+    }
+    return this.#callWithinRate(call);
+  }
+
+  /** The rate is checked in the turn of a call, because the replies to earlier calls of a burst can exceed it. */
+  async #callWithinRate(call: Call): Promise<Replies> {
+    const { request } = call;
+    const owner = ownerOf(request);
+    const semaphore = this.#inFlight(call.id)[isChange(request) ? "changes" : "reads"];
+    for (let waitedMs = 0; waitedMs < WORK.gatewayWaitMs; ) {
+      const permit = required(await semaphore.acquire(owner, weightOf(request)));
+      const delayMs = this.#bytes.take(owner, this.#timers.nowMs());
+      if (delayMs === 0) {
+        if (isChange(request)) this.#charge(request, request);
+        return this.#send(call).finally(() => semaphore.release(permit));
+      }
+      semaphore.release(permit);
+      await wait(this.#timers, delayMs);
+      waitedMs += delayMs;
+    }
+    throw overloaded();
+  }
+
+  async #send({ request, isAbandoned, send }: Call): Promise<Replies> {
+    if (isAbandoned()) throw new Error("Cannot call the controller: the caller has given up");
+    const replies = await send();
+    for (const reply of replies) this.#charge(request, reply);
+    const credentials = senderOf(request)?.credentials;
+    const [first] = replies;
+    if (credentials && first !== undefined) {
+      if (first.kind === "unauthenticated") this.#acceptedTokens.delete(credentials);
+      if (ACCEPTING_REPLIES.has(first.kind)) this.#acceptedTokens.add(credentials);
+    }
+    return replies;
+  }
+
+  /** Counts a message towards the rate of the client that has sent `request`. */
+  #charge(request: ApiRequest, message: object): void {
+    if (senderOf(request) === null || this.#charged.has(message)) return;
+    this.#charged.add(message);
+    const sizeBytes = textSize(message) + VALUE_BYTES * valueCount(message);
+    if (sizeBytes >= LARGE_BYTES)
+      this.#bytes.charge(ownerOf(request), sizeBytes, this.#timers.nowMs());
+  }
+
+  #inFlight(id: number): InFlight {
+    const semaphore = (capacity: number) => new Semaphore(capacity, LEASE_MS, this.#timers);
+    const inFlight = this.#byController.get(id) ?? {
+      unverified: semaphore(WORK.gatewayUnverifiedCalls),
+      polls: semaphore(WORK.gatewayPolls),
+      changes: semaphore(WORK.gatewayCalls),
+      reads: semaphore(WORK.gatewayCalls),
+    };
+    this.#byController.set(id, inFlight);
+    return inFlight;
+  }
+}
+
+function required(permit: Permit | null): Permit {
+  if (permit === null) throw overloaded();
+  return permit;
+}
+
+function overloaded(): Error {
+  return new Error("Cannot call the controller: too many calls are waiting");
+}
+
+function isEmptyLog(reply: ApiReply): boolean {
+  return reply.kind === "log" && reply.records.length + reply.raw.length === 0;
+}
+
+function weightOf(request: ApiRequest): number {
+  if (isChange(request)) return 1;
+  const { kind } = request;
+  if (kind === "copy") return READ_WEIGHT.page;
+  if (kind !== "read" && kind !== "log" && kind !== "snapshot") return READ_WEIGHT.other;
+  return request.sender === null || isBatchedRead(request) ? READ_WEIGHT.other : READ_WEIGHT.page;
+}
+
+/** Byte arrays are only copied, so they count less than text. */
+function valueCount(value: unknown): number {
+  if (typeof value !== "object" || value === null) return 1;
+  if (ArrayBuffer.isView(value)) return 1 + Math.floor(value.byteLength / 256);
+  let count = 1;
+  for (const part of Array.isArray(value) ? value : Object.values(value)) count += valueCount(part);
+  return count;
+}
+
+function senderOf(request: ApiRequest): RequestIdentity | null {
+  return "sender" in request ? request.sender : null;
+}
+
+/** Clients without a token can cause some of the gateway's own calls, so each kind of them has its own turn. */
+function ownerOf(request: ApiRequest): string {
+  const sender = senderOf(request);
+  if (sender !== null) return sender.credentials?.tokenId ?? sender.host;
+  if (request.kind !== "read") return request.kind;
+  return `${request.read.what} ${request.requiresProgress}`;
+}

@@ -1,0 +1,89 @@
+import { decode, encode } from "cborg/extended";
+import * as v from "valibot";
+import { parseClientJson } from "../../src/base/client-json.ts";
+import type { ApiRequest } from "../../src/controller/api/api.ts";
+import { isBatchedRead, isCoalescedLogRead, MAX_BATCH_SIZE } from "../bindings/batched-reads.ts";
+import type { RelayedCall } from "../bindings/controller-rpc.ts";
+import { API_REQUEST } from "./api-request-schema.ts";
+
+const CALL = v.variant("method", [
+  v.object({ method: v.literal("api"), request: API_REQUEST }),
+  v.object({
+    method: v.literal("reads"),
+    requests: v.pipe(
+      v.array(v.unknown()),
+      v.maxLength(MAX_BATCH_SIZE),
+      v.array(API_REQUEST),
+      v.check(isBatch, "These requests cannot share a call"),
+    ),
+  }),
+]);
+
+/** A field of a reply, as a value or as JSON text. */
+const FIELD = v.union([
+  v.object({ name: v.string(), json: v.string() }),
+  v.object({ name: v.string(), value: v.unknown() }),
+]);
+/** An exception in the gateway fails only its own request, so the content of replies needs no schema. */
+const REPLIES = v.object({ distinct: v.array(v.array(FIELD)), indexes: v.array(v.number()) });
+
+type Field = v.InferOutput<typeof FIELD>;
+
+/** The replies of a call stay in memory until the last one is ready, so no read may wait longer than the others. */
+function isBatch(requests: ApiRequest[]): boolean {
+  if (requests.every((one) => isBatchedRead(one) && one.waits === false)) return true;
+  if (!requests.every(isCoalescedLogRead)) return false;
+  return new Set(requests.map((one) => JSON.stringify({ ...one, sender: null }))).size === 1;
+}
+
+export function encodeCall(call: RelayedCall): Uint8Array {
+  return encode(call);
+}
+
+/** Throws unless the bytes are a call that a controller can execute: an exception in its node would abort the object. */
+export function decodeCall(bytes: Uint8Array): RelayedCall {
+  return v.parse(CALL, decode(bytes), { abortEarly: true });
+}
+
+/** Replies to `reads` that are the same object are encoded once, as in a call between Durable Objects. */
+export function encodeReply(method: RelayedCall["method"], reply: unknown): Uint8Array {
+  const replies = (method === "reads" ? reply : [reply]) as readonly object[];
+  const distinct = [...new Set(replies)];
+  const indexes = replies.map((one) => distinct.indexOf(one));
+  return encode({ distinct: distinct.map((one) => Object.entries(one).map(fieldOf)), indexes });
+}
+
+/** Throws for invalid bytes. */
+export function decodeReply(method: RelayedCall["method"], bytes: Uint8Array): unknown {
+  const { distinct, indexes } = v.parse(REPLIES, decode(bytes));
+  const decoded = distinct.map((fields) => Object.fromEntries(fields.map(entryOf)));
+  const replyAt = (index = -1): object => {
+    const reply = decoded[index];
+    if (reply === undefined) throw new Error(`Cannot decode replies: none has the index ${index}`);
+    return reply;
+  };
+  return method === "reads" ? indexes.map((index) => replyAt(index)) : replyAt(indexes[0]);
+}
+
+/** Uses JSON where that loses nothing: a large page in CBOR keeps the controller from its other events eight times as long. */
+function fieldOf([name, value]: [string, unknown]): Field {
+  if (typeof value !== "object") return { name, value };
+  let isExact = true;
+  const json = JSON.stringify(value, function (this: unknown, _, inner: unknown) {
+    isExact &&= inner === undefined ? !Array.isArray(this) : isJsonValue(inner);
+    return isExact ? inner : null;
+  });
+  return isExact ? { name, json } : { name, value };
+}
+
+function isJsonValue(value: unknown): boolean {
+  if (typeof value === "number") return Number.isFinite(value);
+  if (typeof value !== "object") return typeof value !== "bigint";
+  return (
+    value === null || Array.isArray(value) || Object.getPrototypeOf(value) === Object.prototype
+  );
+}
+
+function entryOf(field: Field): [string, unknown] {
+  return [field.name, "json" in field ? parseClientJson(field.json) : field.value];
+}

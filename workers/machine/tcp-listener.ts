@@ -1,0 +1,28 @@
+// Forwards the Kafka connections of a local host to the controller that the configuration of their socket names.
+
+import { WorkerEntrypoint } from "cloudflare:workers";
+import { localController } from "../bindings/controller-stub.ts";
+import type { Env, KafkaSocketProps } from "../bindings/env.ts";
+import { FRONT_ADDRESS, pipe } from "../controller/kafka-socket.ts";
+
+const UNKNOWN_ADDRESS = "unknown:1";
+
+/**
+ * Serves the Kafka sockets only. As a handler of the default entry point, it would also get the CONNECT requests of the HTTP port,
+ * which have passed no authentication.
+ */
+export class KafkaEntrypoint extends WorkerEntrypoint<Env, KafkaSocketProps> {
+  override async connect(socket: Socket): Promise<void> {
+    const { controllerId, isBehindFront } = this.ctx.props;
+    try {
+      const { remoteAddress } = await socket.opened;
+      const address = isBehindFront ? FRONT_ADDRESS : (remoteAddress ?? UNKNOWN_ADDRESS);
+      // The stub determines the destination and ignores the address argument, which the object reads as its local address.
+      // That is the only way to tell the object the address of the client.
+      await pipe(socket, localController(this.env, controllerId).connect(address));
+    } catch {
+      // After a reset by either side, or an aborted object, the client reconnects.
+    }
+    await socket.close().catch(() => undefined);
+  }
+}
