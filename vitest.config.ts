@@ -1,9 +1,9 @@
-// One project for each layer of tests. The tests of test/bench/ are beside their code.
+// How each layer of tests runs. test/layers.ts says which files it has.
 
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
-import { isLongRun, isResumedRun, LAYERS, type Layer } from "./test/layers.ts";
+import { currentSelection, filesOf, isLongRun, type Layer } from "./test/layers.ts";
 import { readPassedFiles, recordPassedFiles } from "./test/passed-files.ts";
 
 /** Timeouts only end a test that hangs. */
@@ -30,12 +30,9 @@ function withBuild(...setups: readonly string[]) {
 
 const WITH_KAFKA = withBuild("test/support/prepare-kafka.ts");
 
-const OPTIONS: Record<Layer, TestProjectInlineConfiguration["test"]> = {
-  unit: {
-    ...SHARED_MODULES,
-    include: ["test/bench/**/*.test.ts"],
-    exclude: ["**/*.{system,kafka}.*"],
-  },
+const OPTIONS: Record<Layer | "quick", TestProjectInlineConfiguration["test"]> = {
+  quick: SHARED_MODULES,
+  unit: SHARED_MODULES,
   // The runs of the simulator use all cores themselves. In a long run they get only the CPU time that other layers leave.
   sim: { ...SHARED_MODULES, ...(isLongRun() && timeouts(210)), fileParallelism: false },
   // These tests often wait for their processes. A long run shares the cores with other layers.
@@ -43,11 +40,8 @@ const OPTIONS: Record<Layer, TestProjectInlineConfiguration["test"]> = {
     ...withBuild(),
     ...(!isLongRun() && { isolate: false, maxWorkers: availableParallelism() + 1 }),
   },
-  system: {
-    ...withBuild("test/support/prepare-system.ts"),
-    include: ["test/bench/**/*.system.*test.ts"],
-  },
-  kafka: { ...WITH_KAFKA, include: ["test/bench/**/*.kafka.*test.ts"], fileParallelism: false },
+  system: withBuild("test/support/prepare-system.ts"),
+  kafka: { ...WITH_KAFKA, fileParallelism: false },
   browser: WITH_KAFKA,
   docs: WITH_KAFKA,
   // These tests wait for the timeouts of brokers most of the time.
@@ -62,28 +56,29 @@ const OPTIONS: Record<Layer, TestProjectInlineConfiguration["test"]> = {
   },
 };
 
-const LEFT_OUT = [
-  ...(isLongRun() ? [] : ["**/*.long.test.ts"]),
-  ...(isResumedRun() ? readPassedFiles().map(({ path }) => path) : []),
-];
+const selection = currentSelection();
+const passed = selection.isResumed ? readPassedFiles(selection.isLong) : [];
 
 export default defineConfig({
   test: {
-    ...(isResumedRun() && { reporters: ["default", recordPassedFiles()], passWithNoTests: true }),
+    ...(selection.isResumed && {
+      reporters: ["default", recordPassedFiles(selection.isLong)],
+      passWithNoTests: true,
+    }),
     maxWorkers: availableParallelism(),
     teardownTimeout: 60_000,
-    projects: LAYERS.map((name, groupOrder) => {
-      const { include = [], exclude = [], ...options } = OPTIONS[name] ?? {};
+    projects: selection.projects.map((name, groupOrder) => {
+      const { include, exclude } = filesOf(name, selection);
       return {
         test: {
           name,
-          include: [`test/${name}/**/*.test.ts`, ...include],
-          exclude: [...exclude, ...LEFT_OUT],
+          include,
+          exclude: [...exclude, ...passed.map(({ path }) => path)],
           sequence: { groupOrder },
           setupFiles: ["test/support/property-seed.ts"],
           ...timeouts(10),
           expect: { poll: { timeout: 60_000 } },
-          ...options,
+          ...OPTIONS[name],
         },
       };
     }),

@@ -1,6 +1,6 @@
 /**
  * `npm run test:all`: runs the layers with their long tests, also after a failure, and prints the time of each.
- * With `--resume` it continues the previous run: only the files that have not passed yet run again.
+ * With `--resume` it continues the previous run: it leaves out the files that have passed with the same code.
  */
 
 import { spawn } from "node:child_process";
@@ -66,7 +66,8 @@ async function runPart(layer: Layer, { lane, paths = [] }: Part): Promise<void> 
 }
 
 const { values } = parseArgs({ options: { resume: { type: "boolean" } } });
-if (!values.resume) rmSync(PASSED_FOLDER, { recursive: true, force: true });
+if (!values.resume)
+  rmSync(join(import.meta.dirname, "..", PASSED_FOLDER), { recursive: true, force: true });
 const parts = LAYERS.flatMap((layer) => PARTS[layer].map((part) => ({ layer, part })));
 const lanes = Map.groupBy(parts, ({ part }) => part.lane);
 await Promise.all(
@@ -75,6 +76,5 @@ await Promise.all(
   }),
 );
 addToSummary("all", process.exitCode !== 1, 0);
-for (const [commit, files] of Map.groupBy(readPassedFiles(), (file) => file.commit))
-  summary.push(`${files.length} files passed on commit ${commit}`);
+summary.push(`${readPassedFiles(true).length} files have passed with the current code`);
 process.stdout.write(`\n${summary.join("\n")}\n`);

@@ -14,29 +14,79 @@ export const LAYERS = [
 
 export type Layer = (typeof LAYERS)[number];
 
-/** The layers that need only Node and the packages. */
-const DEFAULT_LAYERS: readonly Layer[] = ["unit", "sim", "process"];
+/**
+ * The quick tests, which plain `npm test` runs: those files of the layers `unit`, `sim` and `process` that together take a
+ * minute on two cores. They run as the Vitest project `quick`, without the global setup of their layer.
+ */
+export const QUICK_TESTS = [
+  // The other folders of test/unit mostly start whole clusters.
+  "test/unit/*.test.ts",
+  "test/unit/base/**/*.test.ts",
+  "test/unit/protocol/**/*.test.ts",
+  "test/unit/raft/**/*.test.ts",
+  "test/unit/regress/**/*.test.ts",
+  "test/unit/state/**/*.test.ts",
+  "test/unit/transport/**/*.test.ts",
+  "test/unit/workers/**/*.test.ts",
+  // The whole HTTP API.
+  "test/unit/client/every-method.test.ts",
+  // Some seeds, and the source text that the planted bugs quote.
+  "test/sim/runs/few-seeds.test.ts",
+  "test/sim/mutant/every-mutant.test.ts",
+  // The README under Miniflare, with a failover.
+  "test/process/readme/requests.test.ts",
+];
+
+/** The tests of test/bench are beside their code. Their names say which layer they belong to. */
+const BENCH_TESTS: Partial<Record<Layer, string>> = {
+  unit: "test/bench/**/!(*.system|*.kafka|*.system.long|*.kafka.long).test.ts",
+  system: "test/bench/**/*.system?(.long).test.ts",
+  kafka: "test/bench/**/*.kafka?(.long).test.ts",
+};
+
+/** What the arguments of `npm test` select. */
+export interface Selection {
+  readonly projects: readonly (Layer | "quick")[];
+  readonly isLong: boolean;
+  readonly skipsQuick: boolean;
+  /** Whether the run leaves out the files that have passed with the same code in earlier runs with `--resume`. */
+  readonly isResumed: boolean;
+  readonly vitestArgs: readonly string[];
+}
+
+/** Arguments other than layers, `--long`, `--skip-quick` and `--resume` are Vitest's. */
+export function selectTests(args: readonly string[]): Selection {
+  const layers = LAYERS.filter((layer) => args.includes(layer));
+  const own: readonly string[] = [...LAYERS, "--long", "--skip-quick", "--resume"];
+  const vitestArgs = args.filter((arg) => !own.includes(arg));
+  const hasPath = vitestArgs.some((arg) => /^(\.\/)?test(\/|$)/.test(arg));
+  return {
+    projects: layers.length > 0 ? layers : hasPath ? LAYERS : ["quick"],
+    isLong: args.some((arg) => arg === "--long" || arg.includes(".long")),
+    skipsQuick: args.includes("--skip-quick"),
+    isResumed: args.includes("--resume"),
+    vitestArgs,
+  };
+}
+
+/** The selection that test/main.ts has passed to Vitest. Vitest started in another way, such as by an editor, has all layers. */
+export function currentSelection(): Selection {
+  const json = process.env.QUORATE_TEST_SELECTION;
+  return json === undefined ? selectTests(LAYERS) : JSON.parse(json);
+}
+
+/** The glob patterns of the files that a project runs, relative to the root. */
+export function filesOf(project: Layer | "quick", { isLong, skipsQuick }: Selection) {
+  const exclude = [
+    ...(isLong ? [] : ["test/**/*.long.test.ts"]),
+    ...(skipsQuick ? QUICK_TESTS : []),
+  ];
+  if (project === "quick") return { include: QUICK_TESTS, exclude };
+  const bench = BENCH_TESTS[project];
+  return { include: [`test/${project}/**/*.test.ts`, ...(bench ? [bench] : [])], exclude };
+}
 
 /** Whether this run includes the files named `*.long.test.ts`. Only such a run uses more than one Kafka release. */
 export function isLongRun(): boolean {
-  return process.env.QUORATE_LONG_TESTS === "1";
-}
-
-/** Whether this run leaves out the files that have passed in earlier runs with `--resume`. */
-export function isResumedRun(): boolean {
-  return process.env.QUORATE_RESUME_TESTS === "1";
-}
-
-/** What the arguments of `npm test` select. Arguments other than layers, `--long` and `--resume` are Vitest's. */
-export function selectTests(args: readonly string[]) {
-  const isLayer = (arg: string): boolean => LAYERS.some((layer) => layer === arg);
-  const named = args.filter(isLayer);
-  const others = args.filter((arg) => !isLayer(arg) && arg !== "--long" && arg !== "--resume");
-  const hasPath = others.some((arg) => /^(\.\/)?test(\/|$)/.test(arg));
-  const layers = named.length > 0 || hasPath ? named : DEFAULT_LAYERS;
-  return {
-    vitestArgs: [...layers.map((layer) => `--project=${layer}`), ...others],
-    isLong: args.some((arg) => arg === "--long" || arg.includes(".long")),
-    isResumed: args.includes("--resume"),
-  };
+  return currentSelection().isLong;
 }

@@ -1,33 +1,66 @@
-/** The test files that have passed in runs with `--resume`, which later such runs leave out. */
+/** The test files that have passed in runs with `--resume`. Later such runs leave them out, as long as the code is the same. */
 
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { hash } from "node:crypto";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { join, relative } from "node:path";
 import type { Reporter, TestModule } from "vitest/node";
 
 const ROOT = join(import.meta.dirname, "..");
 
-/** Has one JSON file for each `PassedFile`, because several runs write at the same time. */
-export const PASSED_FOLDER = join(ROOT, ".passed-tests");
+/** Relative to the root. It has one JSON file for each `PassedFile`, because several runs write at the same time. */
+export const PASSED_FOLDER = ".passed-tests";
 
 export interface PassedFile {
   /** Relative to the root of the project. */
   readonly path: string;
-  /** The commit that was tested, with "-dirty" if the working tree differed from it. */
-  readonly commit: string;
+  /** A hash of everything that the result depends on. */
+  readonly fingerprint: string;
   readonly seconds: number;
 }
 
-export function readPassedFiles(folder = PASSED_FOLDER): PassedFile[] {
+/**
+ * Reads the working tree, and returns a function for the fingerprint of a test file. It covers that file, and every file that
+ * git does not ignore except the other tests. Imports would not be enough: tests also start programs and read documents.
+ */
+function readFingerprints(isLong: boolean, root: string): (path: string) => string | undefined {
+  const args = ["ls-files", "-z", "--cached", "--others", "--exclude-standard"];
+  const paths = execFileSync("git", args, { cwd: root, encoding: "utf8" })
+    .split("\0")
+    .filter((path) => statSync(join(root, path), { throwIfNoEntry: false })?.isFile())
+    .sort();
+  const hashes = new Map(
+    paths.map((path) => [path, hash("sha256", readFileSync(join(root, path)))]),
+  );
+  const others = [...hashes].filter(([path]) => !path.endsWith(".test.ts"));
+  // Some files check more in a long run.
+  const shared = hash("sha256", JSON.stringify([isLong, others]));
+  return (path) => (hashes.has(path) ? hash("sha256", shared + hashes.get(path)) : undefined);
+}
+
+/** The files that have passed with the current content of the working tree, in a run of the same length. */
+export function readPassedFiles(isLong: boolean, root = ROOT): PassedFile[] {
+  const folder = join(root, PASSED_FOLDER);
   if (!existsSync(folder)) return [];
-  return readdirSync(folder).map((name) => JSON.parse(readFileSync(join(folder, name), "utf8")));
+  const fingerprintOf = readFingerprints(isLong, root);
+  return readdirSync(folder)
+    .map((name): PassedFile => JSON.parse(readFileSync(join(folder, name), "utf8")))
+    .filter(({ path, fingerprint }) => fingerprint && fingerprint === fingerprintOf(path));
 }
 
 /** A reporter that records each file as soon as all its tests have passed, so that an interrupted run keeps its results. */
-export function recordPassedFiles(folder = PASSED_FOLDER): Reporter {
-  const describe = ["describe", "--always", "--dirty", "--exclude=*"];
-  const commit = execFileSync("git", describe, { cwd: ROOT, encoding: "utf8" }).trim();
-  const pathOf = (file: TestModule): string => relative(ROOT, file.moduleId);
+export function recordPassedFiles(isLong: boolean, root = ROOT): Reporter {
+  const folder = join(root, PASSED_FOLDER);
+  const fingerprintAtStart = readFingerprints(isLong, root);
+  const pathOf = (file: TestModule): string => relative(root, file.moduleId);
   const recordOf = (file: TestModule): string => join(folder, encodeURIComponent(pathOf(file)));
   mkdirSync(folder, { recursive: true });
   return {
@@ -35,8 +68,12 @@ export function recordPassedFiles(folder = PASSED_FOLDER): Reporter {
       // A filter on titles skips tests, and so does an interruption.
       const tests = [...file.children.allTests()];
       if (file.state() !== "passed" || tests.some((one) => one.result().state !== "passed")) return;
+      const path = pathOf(file);
+      const fingerprint = readFingerprints(isLong, root)(path);
+      // After an edit during the run, it is unknown which code the test has loaded.
+      if (fingerprint === undefined || fingerprint !== fingerprintAtStart(path)) return;
       const seconds = Math.round(file.diagnostic().duration / 1000);
-      const passed: PassedFile = { path: pathOf(file), commit, seconds };
+      const passed: PassedFile = { path, fingerprint, seconds };
       writeFileSync(recordOf(file), `${JSON.stringify(passed)}\n`);
     },
     onTestRunEnd(files, unhandledErrors) {

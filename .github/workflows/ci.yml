@@ -59,6 +59,7 @@ jobs:
       # On Linux x64, npm scripts would otherwise run the Node of tools/node.
       - run: rm -f node_modules/.bin/node
       - run: npm test
+      - run: npm test -- unit sim process --skip-quick
       # The layer includes the tests of TLS, whose behaviour depends on the version of Node.
       - run: npm test -- system
         if: runner.os == 'Linux'

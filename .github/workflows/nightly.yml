@@ -28,3 +28,16 @@ jobs:
       # The test network needs user namespaces, which Ubuntu restricts.
       - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run all
+
+  # The seeds of `all` change only with the commit. These come from the time, so they are new every night.
+  new-seeds:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 75
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 22
+          cache: npm
+      - run: npm ci --no-audit --no-fund
+      - run: npm run sim -- soak --minutes 60

@@ -1,8 +1,8 @@
 /** A run as JSON: the samples, and the rows computed from them. */
 
-import { spawnSync } from "node:child_process";
 import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { currentCommit } from "../harness/current-commit.ts";
 import type { CpuProfile } from "../harness/inspector.ts";
 import type { Sample } from "../harness/sample.ts";
 import { type Machine, thisMachine } from "./machine.ts";
@@ -50,14 +50,6 @@ export function writeRun(path: string, run: Omit<Run, "build" | "machine">): voi
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(
     path,
-    `${JSON.stringify({ ...run, build: thisBuild(), machine: thisMachine() }, null, 1)}\n`,
+    `${JSON.stringify({ ...run, build: currentCommit() ?? "unknown", machine: thisMachine() }, null, 1)}\n`,
   );
-}
-
-function thisBuild(): string {
-  const { status, stdout } = spawnSync("git", ["describe", "--always", "--dirty"], {
-    cwd: import.meta.dirname,
-    encoding: "utf8",
-  });
-  return status === 0 ? stdout.trim() : "unknown";
 }

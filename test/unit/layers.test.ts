@@ -1,16 +1,41 @@
-/** The tests that the arguments of `npm test` select. */
+/** No test file is forgotten: each belongs to a layer, and the commands of the README run it. */
 
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
-import { selectTests } from "../layers.ts";
+import { filesOf, LAYERS, QUICK_TESTS, selectTests } from "../layers.ts";
 
-test.each([
-  ["-t vote", "--project=unit --project=sim --project=process -t vote", false],
-  ["kafka docs", "--project=kafka --project=docs", false],
-  ["kafka --long migration", "--project=kafka migration", true],
-  ["test/browser/load.test.ts", "test/browser/load.test.ts", false],
-  ["test/sim/runs/seeds.long", "test/sim/runs/seeds.long", true],
-])("npm test -- %s runs vitest %s; with long tests: %s", (args, vitestArgs, isLong) => {
-  const selected = { vitestArgs: vitestArgs.split(" "), isLong };
-  expect(selectTests(args.split(" "))).toEqual({ ...selected, isResumed: false });
-  expect(selectTests([...args.split(" "), "--resume"])).toEqual({ ...selected, isResumed: true });
+const ROOT = join(import.meta.dirname, "../..");
+const TEST_FILES = globSync("**/*.{test,spec}.*", {
+  cwd: ROOT,
+  exclude: ["**/node_modules", "**/dist"],
+}).sort();
+
+/** The files that `npm test` runs with these arguments. A file appears once for each project that has it. */
+function filesRunBy(args: readonly string[]): string[] {
+  const selection = selectTests(args);
+  return selection.projects.flatMap((project) => {
+    const { include, exclude } = filesOf(project, selection);
+    const excluded = new Set(globSync(exclude, { cwd: ROOT }));
+    return globSync(include, { cwd: ROOT }).filter((file) => !excluded.has(file));
+  });
+}
+
+test("each test file belongs to exactly one layer", () => {
+  expect(filesRunBy([...LAYERS, "--long"]).sort()).toEqual(TEST_FILES);
+});
+
+test("the commands in the section Test of the README run each file once, except the long tests and those of containers", () => {
+  const [, section = ""] = readFileSync(join(ROOT, "README.md"), "utf8").split("\n## Test\n");
+  const commands = [...section.matchAll(/^ {4}npm test(?: -- (.*))?$/gm)];
+  const files = commands.flatMap(([, args]) => filesRunBy(args?.split(" ") ?? []));
+  expect(files.sort()).toEqual(
+    TEST_FILES.filter((file) => !/\.long\.|^test\/containers\//.test(file)),
+  );
+});
+
+test("each pattern of the quick tests matches a file", () => {
+  expect(QUICK_TESTS.filter((pattern) => globSync(pattern, { cwd: ROOT }).length === 0)).toEqual(
+    [],
+  );
 });

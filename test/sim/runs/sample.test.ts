@@ -1,4 +1,4 @@
-/** The part of the simulator's runs that `npm test` includes: some seeds and short plans. */
+/** The runs of the simulator that CI includes: some seeds and short plans. */
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { DAMAGE_KINDS } from "../damage/damage-plan.ts";

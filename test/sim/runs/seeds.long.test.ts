@@ -1,25 +1,55 @@
-/** Runs many seeds with faults, each with 10,000 events or more: no invariant may break. */
+/** Runs the seeds of the current commit, each with 10,000 events or more: no invariant may break. */
 
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { currentCommit } from "../../harness/current-commit.ts";
+import type { Run } from "../simulate.ts";
+import { seedsOfCommit } from "../tool/commit-seeds.ts";
 import { summarizeFailure } from "../tool/failure-report.ts";
 import { Pool } from "../tool/pool.ts";
 import { NOT_EXPLAINED, unreachedStates, wronglyExplained } from "../tool/reachable.ts";
 import { regressionPlans, runPlans, seedsUpTo } from "../tool/run-plans.ts";
 import { Tally } from "../tool/tally.ts";
 
-const SEEDS = 2000;
+const SEEDS = 300;
+/** The seeds from 1 to this one reach every state. */
+const LAST_FIXED_SEED = 2000;
 
 const pool = new Pool();
 const tally = new Tally();
 
+function print(line: string): void {
+  process.stdout.write(`${line}\n`);
+}
+
+function unexplainedStates(): string[] {
+  return unreachedStates(tally.counts)
+    .filter(({ why }) => why === NOT_EXPLAINED)
+    .map(({ state }) => state);
+}
+
+/** The seeds of a commit can miss a rare state by chance, which must not fail the test. */
+function* fixedSeedsUntilAllIsReached(): Generator<number> {
+  for (const seed of seedsUpTo(LAST_FIXED_SEED)) {
+    const missing = unexplainedStates();
+    if (missing.length === 0) return;
+    if (seed % 100 === 1) print(`continuing with seed ${seed} to reach: ${missing.join(", ")}`);
+    yield seed;
+  }
+}
+
+function addRun(run: Run): void {
+  tally.add(run);
+  // The test reports it only after all seeds, which takes minutes.
+  if (run.failure !== null) print(summarizeFailure(run));
+}
+
 beforeAll(async () => {
-  await runPlans(pool, [...regressionPlans(), ...seedsUpTo(SEEDS)], (run) => {
-    const known = tally.broken.length;
-    tally.add(run);
-    // The test reports it only after all seeds, which takes most of an hour.
-    if (tally.broken.length > known) process.stdout.write(`${summarizeFailure(run)}\n`);
-  });
-  process.stdout.write(`${tally.summary()}\n`);
+  const commit = currentCommit() ?? "0000000";
+  const seeds = seedsOfCommit(commit, SEEDS);
+  print(`seeds of commit ${commit}: npm run sim -- --seed ${seeds[0]} --seeds ${SEEDS}`);
+  await runPlans(pool, [...regressionPlans(), ...seeds], addRun);
+  await runPlans(pool, fixedSeedsUntilAllIsReached(), addRun);
+  print(tally.summary());
 });
 
 afterAll(() => pool.close());
@@ -40,7 +70,6 @@ test("the seeds have many acknowledged operations and elections", () => {
 });
 
 test("every role, fault, record type and error code was reached, except the explained ones", () => {
-  const unexplained = unreachedStates(tally.counts).filter(({ why }) => why === NOT_EXPLAINED);
-  expect(unexplained).toEqual([]);
+  expect(unexplainedStates()).toEqual([]);
   expect(wronglyExplained(tally.counts)).toEqual([]);
 });

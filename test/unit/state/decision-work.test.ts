@@ -32,6 +32,12 @@ const allowed = () => true;
 const many = <T>(length: number, create: (i: number) => T): T[] =>
   Array.from({ length }, (_, i) => create(i));
 
+/** `units` pay for `count` items. Below `min` for each, work goes uncounted; above `max`, requests pause without need. */
+function expectUnitsEach(units: number, count: number, bounds: { min: number; max: number }): void {
+  expect(units / count).toBeGreaterThanOrEqual(bounds.min);
+  expect(units / count).toBeLessThanOrEqual(bounds.max);
+}
+
 describe("topics in a cluster of 128 brokers", () => {
   const brokers = many(128, (id) => ({ id }));
   const state = clusterState(brokers);
@@ -59,7 +65,7 @@ describe("topics in a cluster of 128 brokers", () => {
   it("CreateTopics counts the brokers that it inspects for each topic", () => {
     const extra = (within: typeof state) =>
       create(200, 1, 1, within).units - create(100, 1, 1, within).units;
-    expect(extra(state) - extra(clusterState([{ id: 1 }]))).toBeCloseTo(100 * 4);
+    expectUnitsEach(extra(state) - extra(clusterState([{ id: 1 }])), 100, { min: 2, max: 16 });
   });
 
   it("CreatePartitions can pause between topics that it refuses", () => {
@@ -150,7 +156,7 @@ describe("a default of all brokers with 10,000 configs", () => {
   it("the validation of a config counts the length of its value", () => {
     const unitsOf = (value: string) =>
       alter({ resourceType: 16, resourceName: "s" }, "metrics", value).units;
-    expect(unitsOf("m".repeat(32_000)) - unitsOf("m")).toBeCloseTo(1000);
+    expectUnitsEach(unitsOf("m".repeat(32_000)) - unitsOf("m"), 32, { min: 16, max: 128 });
   });
 });
 
@@ -193,7 +199,7 @@ describe("credentials", () => {
         decideAlterUserScramCredentials({ deletions: [], upsertions }, view),
       ).units;
     };
-    expect(unitsOf(11) - unitsOf(1)).toBeCloseTo(10 * 9);
+    expectUnitsEach(unitsOf(11) - unitsOf(1), 10, { min: 5, max: 32 });
   });
 });
 

@@ -1,0 +1,20 @@
+/** The runs of the simulator that plain `npm test` includes. */
+
+import { expect, onTestFinished, test } from "vitest";
+import { summarizeFailure } from "../tool/failure-report.ts";
+import { Pool } from "../tool/pool.ts";
+import { runPlans } from "../tool/run-plans.ts";
+import { Tally } from "../tool/tally.ts";
+
+/** sample.test.ts runs the seeds up to 30. Seed 32 damages storage, and seed 33 has small snapshots. */
+const SEEDS = [31, 32, 33];
+
+test(`${SEEDS.length} seeds break no invariant`, async () => {
+  // Other test files use the remaining cores.
+  const pool = new Pool({ size: 1 });
+  onTestFinished(() => pool.close());
+  const tally = new Tally();
+  await runPlans(pool, SEEDS, (run) => tally.add(run));
+  expect(tally.seeds).toBe(SEEDS.length);
+  expect(tally.broken.map((run) => summarizeFailure(run))).toEqual([]);
+});
