@@ -2,12 +2,14 @@
 
 import { logJson } from "../../src/base/log-json.ts";
 import { faultOfError } from "../../src/controller/api/faults.ts";
+import type { ControllerStub } from "./controller-rpc.ts";
 
-import { type ControllerStub, clusterKeyOf, type Env, isControllerId } from "./env.ts";
+import { clusterKeyOf, type Env, isControllerId } from "./env.ts";
+import { hostOf, isCloudflare } from "./host.ts";
 
 import { hostFaultsOf } from "./host-faults.ts";
 import { knownControllers } from "./known-controllers.ts";
-import { controllerIds, homeOf, placementOf } from "./placement.ts";
+import { controllerIds, homeOf, stubOptions } from "./placement.ts";
 import { newestVoterIds } from "./voter-view.ts";
 
 /** The name of a controller's Durable Object. */
@@ -34,16 +36,14 @@ export function objectName(env: Env, name: string): string {
   return key === "" ? name : `${key}/${name}`;
 }
 
-/** The Durable Object of a controller in this process or on Cloudflare. Any call can create it, so every stub has a placement. */
+/** The Durable Object of a controller in this process or on Cloudflare. */
 export function localController(
   env: Env,
   controllerId: number,
   region?: string,
 ): DurableObjectStub {
   const name = objectName(env, controllerName(controllerId));
-  // Every caller retries itself, or turns to another controller. The platform's five attempts would multiply the calls and hide a failure.
-  const options = { ...placementOf(env, controllerId, region), retry: { maxRetries: 0 } };
-  return namespaceOf(env, controllerId).getByName(name, options);
+  return namespaceOf(env, controllerId).getByName(name, stubOptions(env, controllerId, region));
 }
 
 /** The Durable Objects of the Worker that runs a controller. */
@@ -58,13 +58,14 @@ export function namespaceOf(env: Env, controllerId: number): DurableObjectNamesp
 
 /** The ids of the controllers that the gateway calls, ascending. Creates no stub. */
 export function deployedIds(env: Env): readonly number[] {
-  if (env.DIALER !== undefined) return knownControllers(Number(env.CONTROLLER_ID));
+  const host = hostOf(env);
+  if (host.kind === "machine") return knownControllers(host.controllerId);
   return newestVoterIds(env) ?? controllerIds(env);
 }
 
 function hasController(env: Env, controllerId: number): boolean {
-  if (env.CONTROLLER_ID === undefined) return isControllerId(controllerId);
-  return controllerId === Number(env.CONTROLLER_ID);
+  const host = hostOf(env);
+  return "controllerId" in host ? controllerId === host.controllerId : isControllerId(controllerId);
 }
 
 /**
@@ -84,7 +85,7 @@ function observedStub(env: Env, controllerId: number): ControllerStub {
     if (faultOfError(reason) !== null)
       hostFaultsOf(controllerId, clusterKeyOf(env)).onCallFailed(reason, Date.now());
     // If workerd cannot open the database, no code of the object runs. A local host looks the reference up.
-    if (env.LOST_STORAGE !== undefined && reason.startsWith("internal error"))
+    if (!isCloudflare(env) && reason.startsWith("internal error"))
       console.log(logJson({ event: "internal-error", controllerId, reason }));
     throw error;
   };

@@ -13,9 +13,9 @@ import type { ControllerStatus } from "../../../src/controller/api/controller-st
 import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
 import { TAKEOVER_RECORDS } from "../../../src/controller/restore/takeover.ts";
+import { type Timers, withDeadline } from "../../bindings/timers.ts";
 import { badRequest, HttpError, kafkaError, unavailable } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
-import { type Timers, withDeadline } from "../http/timers.ts";
 import { askVoters, type ControllerDirectory } from "./controller-directory.ts";
 import { readiness } from "./readiness.ts";
 

@@ -27,12 +27,12 @@ import type {
 import type { RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
 import type { SnapshotId } from "../../../src/raft/storage/snapshot-store.ts";
 import type { AuthorizedAction } from "../../../src/state/acls/authorizer.ts";
+import { type Timers, withDeadline } from "../../bindings/timers.ts";
 import type { Access } from "../auth/access.ts";
 import { secretHash } from "../auth/bearer.ts";
 import { hostOrLoopback } from "../auth/request-identity.ts";
 import { clusterParameter } from "../http/cluster-parameter.ts";
 import { notFound } from "../http/kafka-error.ts";
-import { type Timers, withDeadline } from "../http/timers.ts";
 import { askVoters, type ControllerDirectory } from "./controller-directory.ts";
 import { hasLog } from "./create-cluster.ts";
 import { forApi, gatewayIdempotency } from "./idempotency.ts";

@@ -3,7 +3,7 @@
 import { beforeEach, expect, test } from "vitest";
 import { PARKED } from "../../../../src/controller/api/parked.ts";
 import type { ApiReply, ApiRequest } from "../../../../src/controller/call-table.ts";
-import type { Timers } from "../../../../workers/gateway/http/timers.ts";
+import type { Timers } from "../../../../workers/bindings/timers.ts";
 import {
   type LeaderCache,
   LeaderClient,
