@@ -11,7 +11,8 @@ import { formatController } from "./formatting.ts";
 import type { CloneWatch } from "./health/clone-watch.ts";
 import type { Faults } from "./health/faults.ts";
 import type { PeerMessages } from "./health/peer-messages.ts";
-import { Recovery, type Remains } from "./health/recovery.ts";
+import { Recovery } from "./health/recovery.ts";
+import type { Remains } from "./health/recovery-rules.ts";
 import type { Salvaged } from "./node-event.ts";
 import type { Database, NodeStores } from "./node-stores.ts";
 
@@ -71,11 +72,11 @@ export class NodeStorage {
     const clone = this.#options.clones.damage;
     if (clone !== null)
       this.#options.faults.explain("storage-copied", `copy: ${clone.detail}`, nowMs);
-    else if (recovery.obstacle !== null) {
-      const detail = `${damage.part}: ${damage.detail}; ${recovery.obstacle}`;
+    else if (recovery.unconfirmedVoteReason !== null) {
+      const detail = `${damage.part}: ${damage.detail}; ${recovery.unconfirmedVoteReason}`;
       this.#options.faults.explain(FAULT_OF_PART[damage.part], detail, nowMs);
-    } else if (recovery.blockage !== null)
-      this.#options.faults.explain("repair-blocked", recovery.blockage, nowMs);
+    } else if (recovery.blockedReason !== null)
+      this.#options.faults.explain("repair-blocked", recovery.blockedReason, nowMs);
     if (outcome === null) return;
     if (outcome.kind === "reopen") {
       this.#open(damage, nowMs);

@@ -14,11 +14,10 @@ const MIN_TURN_ROUND_TRIP_MS = 10;
 /** The estimated round trip is the shortest recent one, so most take a little longer. */
 const ROUND_TRIP_MARGIN = 1.25;
 
-/** Whether to collect more records for this voter before the response, because no commit waits for it. */
-export function mustLinger(core: Core, role: Leader, fetch: PendingFetch): boolean {
-  if (!canCommitWithout(core, role, fetch)) return false;
-  fetch.deadlineMs = Math.min(fetch.deadlineMs, core.nowMs + core.timing.recordsLingerMs);
-  return core.nowMs < fetch.deadlineMs;
+/** Until when the leader collects more records for this replica; null for an observer, or if a commit waits for the response. */
+export function lingerDeadlineMs(core: Core, role: Leader, fetch: PendingFetch): number | null {
+  if (!core.voters.has(fetch.replica) || !canCommitWithout(core, role, fetch)) return null;
+  return Math.min(fetch.deadlineMs, core.nowMs + core.timing.recordsLingerMs);
 }
 
 /**

@@ -10,7 +10,7 @@ import { METADATA_TOPIC_ID, ZERO_UUID } from "../base/uuid.ts";
 import type { ResponseInit } from "../protocol/apis.ts";
 import type { FetchRequest } from "../protocol/messages/quorum.ts";
 import { type Core, exposedHighWatermark } from "./core.ts";
-import { awaitTurn, mustLinger } from "./fetch-linger.ts";
+import { awaitTurn, lingerDeadlineMs } from "./fetch-linger.ts";
 import {
   leaderError,
   leaderResponse,
@@ -347,7 +347,9 @@ function recordsResponse(
   const endOffset = isVoter ? core.log.endOffset : core.highWatermark;
   const highWatermark = exposedHighWatermark(core, role);
   const knownHighWatermark = fetch.highWatermark ?? progress?.highWatermarkSent ?? highWatermark;
-  const isLingering = isVoter && mustLinger(core, role, fetch);
+  const lingerUntilMs = lingerDeadlineMs(core, role, fetch);
+  fetch.deadlineMs = lingerUntilMs ?? fetch.deadlineMs;
+  const isLingering = lingerUntilMs !== null && core.nowMs < lingerUntilMs;
   const hasRecords = fetch.fetchOffset < endOffset && !isLingering;
   if (hasRecords && hasReadShare(core, isVoter)) return awaitShare(core, fetch, isVoter);
   const records = hasRecords ? readCounted(core, fetch, endOffset, isVoter) : NO_RECORDS;

@@ -14,7 +14,8 @@ import { AcknowledgedOffsets, endOffsetOf } from "./acknowledged-offsets.ts";
 import type { CloneWatch } from "./clone-watch.ts";
 import type { Faults } from "./faults.ts";
 import type { PeerMessages } from "./peer-messages.ts";
-import { BLOCKED_AFTER_MS, intactLeader, recoverCommand } from "./recovery.ts";
+import { BLOCKED_AFTER_MS, recoverCommand } from "./recovery.ts";
+import { intactLeader } from "./recovery-rules.ts";
 import { ReportRounds, VOTER_REPORT, type VoterReport } from "./voter-reports.ts";
 
 const START_PAUSE_MS = 250;

@@ -42,7 +42,10 @@ interface Body {
   readonly loss?: LossReport | undefined;
 }
 
-/** Only a controller that has lost its identity uses more of a document. That cannot happen on a host with listeners. */
+/**
+ * Validates only the ids. A controller reads the other fields only after it has lost its own format document, and
+ * `quorate controller`, whose listeners accept these messages from the network, keeps that document in a file.
+ */
 const DOCUMENT = v.object({ clusterId: v.string(), controllers: v.array(v.object({ id: ID })) });
 
 const LOG_END = v.object({ epoch: ID, endOffset: COUNT });

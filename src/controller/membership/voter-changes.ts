@@ -73,8 +73,9 @@ export function plannedVoters(
 }
 
 /**
- * A broker can forward a request in any name. Where voters are bound it can neither register a controller nor fetch as one, so
- * the leader presents its credentials only at an address that the new voter has chosen.
+ * The leader will send its credentials to the address of the new voter, and a broker can forward this request in any name.
+ * The address must therefore be one that the new controller has registered. If `quorate.voter.principals` is set, a broker can
+ * neither register a controller nor fetch as one.
  */
 function candidateRefusal(parts: VoterChangeParts, voter: Voter): Refusal | null {
   const { settings, metadata } = parts;

@@ -138,7 +138,7 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
     favour: only(() => [{ atMs: 3000, kind: "lose-database", target: 1 }]),
     patches: [
       {
-        file: "src/controller/health/recovery.ts",
+        file: "src/controller/health/recovery-rules.ts",
         find: "return { ...known, leaderEpoch: leader.epoch, leaderId: leader.id };",
         replace: "return known;",
       },

@@ -35,7 +35,7 @@ export const DOUBLE_FAULT_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/controller/node-storage.ts",
-        find: "recovery.blockage !== null",
+        find: "recovery.blockedReason !== null",
         replace: "false",
       },
     ],

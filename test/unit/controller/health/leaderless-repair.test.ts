@@ -24,7 +24,7 @@ function damageLog(cluster: DamagedCluster, id: number): void {
   cluster.start(id);
 }
 
-function blockage(cluster: DamagedCluster, id: number): string | undefined {
+function blockedReason(cluster: DamagedCluster, id: number): string | undefined {
   cluster.run(15_000);
   return cluster.status(id).faults.find(({ name }) => name === "repair-blocked")?.detail;
 }
@@ -47,7 +47,7 @@ test("a voter with an unreadable log elects no follower that may lack its record
   cluster.kill(leader);
   damageLog(cluster, damaged);
   cluster.start(behind);
-  expect(blockage(cluster, damaged)).toBe(
+  expect(blockedReason(cluster, damaged)).toBe(
     `controller ${behind} may lack records that this one has acknowledged. Start controller ${leader}. If that is impossible, stop ${RECOVER}`,
   );
   cluster.start(leader);
@@ -69,7 +69,7 @@ test("an older copy names the stopped voter that it waits for, and rejoins with 
   const [, older, down] = cluster.byRole();
   setBack(cluster, [older, down]);
   cluster.start(older);
-  expect(blockage(cluster, older)).toBe(
+  expect(blockedReason(cluster, older)).toBe(
     `a voter that has not reported may have been elected with the lost vote. Start controller ${down}. If that is impossible, stop ${RECOVER}`,
   );
   cluster.start(down);
@@ -82,7 +82,7 @@ test("older copies of the leader and a follower leave the decision to the operat
   const [leader, older, intact] = cluster.byRole();
   setBack(cluster, [leader, older]);
   for (const id of [leader, older]) cluster.start(id);
-  expect(blockage(cluster, older)).toBe(
+  expect(blockedReason(cluster, older)).toBe(
     `the last leader may have committed records that controller ${intact} lacks. Stop ${RECOVER}`,
   );
 });
