@@ -23,7 +23,7 @@ export function* mapSteps<T, R>(items: Iterable<T>, map: (item: T) => R): Steps<
   return mapped;
 }
 
-/** Counts work that was done in one go as a number of steps, so that long operations are interrupted in time. */
+/** Counts work that was done in one go as a number of steps, so that long tasks are interrupted in time. */
 export function* countSteps(count: number): Steps<void> {
   for (let i = 0; i < count; i++) yield;
 }

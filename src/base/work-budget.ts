@@ -27,7 +27,7 @@ export const WorkCost = {
   FLUSH_ROW: 1.2,
   /** Scanning one window of the table, whose rows may all be deleted. */
   WINDOW: 300,
-  /** The computation of one step of an operation. */
+  /** The computation of one step of a task. */
   STEP: 1,
   /** Inspecting one partition of a page that was read. */
   PARTITION: 0.4,
@@ -81,7 +81,7 @@ export class WorkBudget {
     return this.#spent;
   }
 
-  /** True when long operations have to continue in a later event. */
+  /** True when long tasks have to continue in a later event. */
   get isSpent(): boolean {
     return this.isSpentAfter(0);
   }

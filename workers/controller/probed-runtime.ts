@@ -94,7 +94,7 @@ export class ProbedRuntime extends Runtime {
   }
 }
 
-/** Repeats an operation and appends its durations in ms. It begins none after the timeout. */
+/** Repeats an action and appends its durations in ms. It begins none after the timeout. */
 async function sample(durations: number[], run: () => Promise<unknown>): Promise<void> {
   const endMs = Date.now() + TIMEOUT_MS;
   do {

@@ -94,7 +94,7 @@ function relay(incoming: IncomingMessage, response: ServerResponse): void {
 
 /**
  * Node checks the value of Content-Disposition, and then decodes it as UTF-8 and writes the low byte of each character. That
- * turns U+010D U+010A into a line break. No operation reads this header.
+ * turns U+010D U+010A into a line break. No endpoint reads this header.
  */
 function requestHeaders(request: IncomingMessage): OutgoingHttpHeaders {
   const { "content-disposition": _, ...headers } = endToEndHeaders(request);

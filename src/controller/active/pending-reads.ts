@@ -6,7 +6,7 @@ import type { MetadataView } from "../../state/model/metadata-view.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 
 export interface PendingRead {
-  /** As in `Operation`. */
+  /** As in `Task`. */
   readonly owner: string;
   readonly onOverload?: (() => void) | undefined;
   /** The number of the read barrier. */

@@ -58,7 +58,7 @@ export class PeriodicTasks {
       scheduled.dueMs = Math.min(scheduled.dueMs, dueMs);
   }
 
-  /** Passes each task that is due to `queue`. One step of a task runs at a time, so that other operations run in between. */
+  /** Passes each task that is due to `queue`. One step of a task runs at a time, so that other tasks run in between. */
   queueDue(nowMs: number, queue: (run: Run) => void, append: (step: TaskStep) => void): void {
     for (const scheduled of this.#scheduled) {
       if (scheduled.dueMs === null || nowMs < scheduled.dueMs) continue;

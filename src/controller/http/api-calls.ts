@@ -59,7 +59,7 @@ export class ApiCalls {
     this.reads = new ApiReads(parts);
   }
 
-  /** Executes a call now or in a later event, depending on the work budget and on other operations. */
+  /** Executes a call now or in a later event, depending on the work budget and on other tasks. */
   execute(request: QuorumCall, reply: (reply: ApiReply) => void): void {
     const { following, scheduler } = this.#parts;
     if (following === null) {

@@ -61,7 +61,7 @@ export class RequestDispatcher {
     this.#largeRequests = new MemoryPool(parts.memory.share("largeRequestBytes"));
   }
 
-  /** Handles a request now or in a later event, depending on the work budget and on other operations. */
+  /** Handles a request now or in a later event, depending on the work budget and on other tasks. */
   submit(request: Request): void {
     const { scheduler } = this.#parts;
     const { scheduling, sender } = request;

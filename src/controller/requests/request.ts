@@ -18,7 +18,7 @@ export interface HttpSender {
   readonly identity: RequestIdentity | null;
 }
 
-/** A heartbeat, which does not wait for other operations if it changes nothing. */
+/** A heartbeat, which does not wait for other tasks if it changes nothing. */
 export interface Heartbeat {
   readonly request: RequestOf<"brokerHeartbeat">;
   /** True when its response is stored under an idempotency key, which appends a record. */

@@ -108,7 +108,7 @@ export class ScramCredentials {
 
   *#deriving(mechanism: ScramMechanism, account: string, secret: () => string): Steps<SaltedKeys> {
     const key = `${mechanism} ${account}`;
-    // Other connections with this account may be ahead in the queue of operations.
+    // Other connections with this account may be ahead in the queue of tasks.
     if (this.#derived.get(key) === undefined) yield;
     const cached = this.#derived.get(key);
     if (cached !== undefined) return cached;

@@ -77,7 +77,7 @@ export interface RaftLog {
   controlBatches(beforeOffset: number): Iterable<Batch>;
 }
 
-/** The log in storage, with the operations that cleaning needs. Every operation that reads may throw DamageError. */
+/** The log in storage, with the methods that cleaning needs. Every method that reads may throw DamageError. */
 export interface StoredLog extends RaftLog {
   /** Raises `committedEndOffset`. Writes nothing: the value is stored with the next batch. */
   onCommit(endOffset: number): void;

@@ -28,7 +28,7 @@ export const ADMINISTRATION_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: AUTHORIZER,
-        find: "if (acl.operation === Operation.ALL || acl.operation === operation) return true;",
+        find: "if (acl.operation === AclOperation.ALL || acl.operation === operation) return true;",
         replace: "if (acl.operation === operation) return true;",
       },
     ],

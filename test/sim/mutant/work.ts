@@ -1,4 +1,4 @@
-/** Planted bugs in operations that take several events. */
+/** Planted bugs in tasks that take several events. */
 
 import type { Mutant } from "./mutant.ts";
 

@@ -113,7 +113,7 @@ test("KAFKA-14358: the metadata topic cannot be created, alone or among others",
   expect(names()).toEqual(["t/1"]);
 });
 
-test("KAFKA-14996: an operation too large for one batch is refused before anything is appended", () => {
+test("KAFKA-14996: a change too large for one batch is refused before anything is appended", () => {
   const refused = ErrorCode.POLICY_VIOLATION;
   expect(unchanged(() => create([topic("t", { numPartitions: 10_001 })]))).toEqual([refused]);
   expect(unchanged(() => create([topic("t", { numPartitions: 10_000 })]))).toEqual([refused]);

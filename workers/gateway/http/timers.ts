@@ -36,7 +36,7 @@ export function wait(timers: Timers, delayMs: number): Promise<void> {
   });
 }
 
-/** Rejects when `promise` has not settled after `timeoutMs`. The operation itself is not cancelled. */
+/** Rejects when `promise` has not settled after `timeoutMs`. The work behind it is not cancelled. */
 export function withDeadline<T>(
   timers: Timers,
   timeoutMs: number,

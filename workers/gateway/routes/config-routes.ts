@@ -16,7 +16,7 @@ import {
   readConfig,
   readConfigs,
   setBody,
-} from "./config-operations.ts";
+} from "./config-calls.ts";
 import { TAKES_IF_MATCH } from "./topics.ts";
 
 type Params = Readonly<Record<string, unknown>>;
@@ -28,7 +28,7 @@ export interface ConfigRouteOptions {
   readonly operationNoun: string;
   /** The resource in summaries, such as "a topic". */
   readonly resourceLabel: string;
-  /** The description of the read operations. */
+  /** The description of the endpoints that read. */
   readonly description?: string;
   /** The path of the config list. */
   readonly path: string;

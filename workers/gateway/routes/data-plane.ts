@@ -1,4 +1,4 @@
-/** Operations of REST API v3 that only brokers can serve: consumer groups, offsets and records. They respond with 501. */
+/** Endpoints of REST API v3 that only brokers can serve: consumer groups, offsets and records. They respond with 501. */
 
 import * as v from "valibot";
 import { HttpError } from "../http/kafka-error.ts";

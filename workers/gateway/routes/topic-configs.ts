@@ -15,7 +15,7 @@ import {
 } from "../routing/parameters.ts";
 import { type Route, route } from "../routing/route.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
-import { alteration, changes } from "./config-operations.ts";
+import { alteration, changes } from "./config-calls.ts";
 import { CHANGE, CHANGED, type ConfigRouteOptions, configRoutes, READ } from "./config-routes.ts";
 import { onTopicOfPath, TOPIC, TOPICS } from "./topics.ts";
 

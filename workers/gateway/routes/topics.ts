@@ -34,7 +34,7 @@ import { topicJson } from "../routing/presentation.ts";
 import { ETAG_HEADER, type Route, route, withEtag } from "../routing/route.ts";
 import type { Call } from "../routing/route-context.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
-import { withoutDuplicateNames } from "./config-operations.ts";
+import { withoutDuplicateNames } from "./config-calls.ts";
 
 type TopicResult = Extract<ReadResult, { readonly what: "topic" }>;
 

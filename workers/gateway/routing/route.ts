@@ -81,11 +81,11 @@ interface RouteDeclaration {
   readonly secondPermission?: RoutePermission;
   /** True when the cluster id of the path has to be checked without an active controller. */
   readonly worksWithoutLeader?: boolean;
-  /** Whether `quorate follow` serves the operation. By default it serves those with GET. */
+  /** Whether `quorate follow` serves the endpoint. By default it serves those with GET. */
   readonly worksOnFollower?: boolean;
   /** What `quorate follow` advises when it refuses this change, in place of its general advice. */
   readonly followerAdvice?: string;
-  /** True for the operations that are authorized by the bootstrap token. */
+  /** True for the endpoints that are authorized by the bootstrap token. */
   readonly createsCluster?: boolean;
   /** The reason why a change does not support Idempotency-Key; absent when it does. */
   readonly noIdempotencyReason?: string;
@@ -112,7 +112,7 @@ export interface Route extends RouteDeclaration {
   readonly params: v.ObjectEntries;
   readonly query: v.ObjectEntries;
   readonly body: v.GenericSchema | null;
-  /** Whether the operation supports Idempotency-Key. */
+  /** Whether the endpoint supports Idempotency-Key. */
   readonly takesIdempotencyKey: boolean;
   handle(call: Call<never, never, never>): Promise<Response>;
 }

@@ -1,4 +1,4 @@
-/** How the requests of each API share the work budget of a controller's events (see `operation-queue.ts`). */
+/** How the requests of each API share the work budget of a controller's events (see `task-queue.ts`). */
 
 import { WorkCost } from "../../../base/work-budget.ts";
 import type { ApiName } from "../../../protocol/apis.ts";

@@ -1,4 +1,4 @@
-/** Heartbeats while other operations are interrupted, and while the state trails the log. */
+/** Heartbeats while other tasks are interrupted, and while the state trails the log. */
 
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
@@ -50,7 +50,7 @@ function started() {
     beat,
     connect: () =>
       cluster.connect(1, undefined, credentials && { ...credentials, principal: "User:broker" }),
-    /** Interrupts an operation until the returned function is called. */
+    /** Interrupts a task until the returned function is called. */
     occupy(lane: "client" | "read") {
       let isEnded = false;
       function* run(): Steps<void> {
@@ -61,7 +61,7 @@ function started() {
         isEnded = true;
       };
     },
-    /** Handles deadlines without a pause, as the host does while an operation is interrupted. */
+    /** Handles deadlines without a pause, as the host does while a task is interrupted. */
     work(ms: number) {
       for (let passedMs = 0; passedMs < ms; passedMs += 100) {
         cluster.nowMs += 100;

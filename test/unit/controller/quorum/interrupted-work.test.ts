@@ -1,4 +1,4 @@
-/** Operations and the application of records that continue in later events, because the work budget of an event is spent. */
+/** Tasks and the application of records that continue in later events, because the work budget of an event is spent. */
 
 import { describe, expect, it } from "vitest";
 import type { Steps } from "../../../../src/base/steps.ts";

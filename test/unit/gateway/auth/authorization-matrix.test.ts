@@ -1,5 +1,5 @@
 /**
- * Authorization of every operation: refused without a token, without the permission of the route and with a similar
+ * Authorization of every endpoint: refused without a token, without the permission of the route and with a similar
  * permission; allowed with the required one. Runs on complete controllers with Kafka's authorizer.
  */
 import { beforeAll, expect, test } from "vitest";
@@ -34,7 +34,7 @@ interface Grant {
 
 type Right = Exclude<(typeof ROUTES)[number]["permission"], "token" | null>;
 
-/** The resource of the example, for operations that authorize each resource separately. */
+/** The resource of the example, for endpoints that authorize each resource separately. */
 const EACH: Readonly<Record<string, string>> = {
   TOPIC: "orders",
   GROUP: "g",
@@ -134,7 +134,7 @@ function expectNothing({ operationId }: Example, answered: Answered, what: strin
     expect(JSON.parse(answered.text)).toMatchObject({ error_code: 40301 });
     return;
   }
-  // Operations on groups get 501.
+  // Endpoints of groups get 501.
   if (answered.status === 501) return;
   const body = JSON.parse(answered.text) as {
     data?: unknown[];

@@ -1,4 +1,4 @@
-/** Invalid values for every parameter of every operation, derived from the OpenAPI document. */
+/** Invalid values for every parameter of every endpoint, derived from the OpenAPI document. */
 
 import { Ajv2020 } from "ajv/dist/2020.js";
 import type { Example } from "../every-operation.ts";

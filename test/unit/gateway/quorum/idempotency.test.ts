@@ -236,10 +236,10 @@ test("a retried broker registration has the same incarnation id and log director
   expect(again.body).toEqual(first.body);
 });
 
-/** The examples whose operations support Idempotency-Key. */
+/** The examples whose endpoints support Idempotency-Key. */
 const REPEATABLE = EXAMPLES.filter(({ operationId }) => routeOf(operationId).takesIdempotencyKey);
 
-test("every operation that supports Idempotency-Key returns the original response to a retry", async () => {
+test("every endpoint that supports Idempotency-Key returns the original response to a retry", async () => {
   await gateway.makeToken("User:alice");
   await gateway.makeDelegationToken();
   const differing: unknown[] = [];

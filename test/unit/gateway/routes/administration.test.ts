@@ -121,7 +121,7 @@ test("invalid ACLs are refused, in a batch each on its own", async () => {
   );
 });
 
-test("ACL operations fail without an authorizer", async () => {
+test("requests for ACLs fail without an authorizer", async () => {
   const open = LiveGateway.formatted();
   const refused = {
     error_code: 40002,
@@ -342,7 +342,7 @@ test("a voter cannot be unregistered", async () => {
   expect((await gateway.get("/controllers")).body.data).toHaveLength(3);
 });
 
-test("operations that only brokers serve get 501", async () => {
+test("endpoints that only brokers serve get 501", async () => {
   for (const path of ["/consumer-groups", "/topics/t/partitions/0/offset"]) {
     const { status, body } = await gateway.get(path);
     expect(status).toBe(501);

@@ -358,7 +358,7 @@ test("after the leader fails, requests go to the new leader, and without a major
   expect((await gateway.raw("/livez")).status).toBe(200);
 });
 
-test("without a cluster listClusters is empty and other operations get 404", async () => {
+test("without a cluster listClusters is empty and other endpoints get 404", async () => {
   const empty = new LiveGateway();
   const list = (await (await empty.raw("/kafka/v3/clusters")).json()) as { data: unknown };
   expect(list.data).toEqual([]);

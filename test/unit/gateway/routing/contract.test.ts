@@ -1,4 +1,4 @@
-/** Every operation responds as the OpenAPI document describes. */
+/** Every endpoint responds as the OpenAPI document describes. */
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { beforeAll, expect, test } from "vitest";
 import { ROUTES } from "../../../../workers/gateway/route-table.ts";
@@ -72,7 +72,7 @@ async function checkBody(response: Response, at: string, mediaType: string): Pro
   }
 }
 
-test("every operation has an example request", () => {
+test("every endpoint has an example request", () => {
   const operations = ROUTES.map(({ operationId }) => operationId);
   const examples = EXAMPLES.map(({ operationId }) => operationId);
   expect(examples.toSorted()).toEqual(operations.toSorted());

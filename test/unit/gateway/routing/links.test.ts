@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { LiveGateway, WITH_AUTHORIZER, WITH_DELEGATION_TOKENS } from "../live-gateway.ts";
 
-/** Operations that no link leads to. */
+/** Endpoints that no link leads to. */
 const STARTS = [
   "controllers",
   "features",
