@@ -4,7 +4,8 @@ import type { KafkaQuorum, KafkaQuorumMemberList } from "../../client/generated/
 import { QuorateError } from "../../client/http/quorate-error.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { faultSentence, faultsOfMembers } from "../../client/sentences/faults.ts";
-import { awaitsReplacement, replacementAdvice } from "../quorum/voter-state.ts";
+import { replacementAdvice } from "../../src/controller/api/verification.ts";
+import { awaitsReplacement } from "../quorum/voter-state.ts";
 
 /** The exit status for each state of the quorum. */
 export const EXIT_STATUS = { healthy: 0, degraded: 2, unavailable: 3 } as const;

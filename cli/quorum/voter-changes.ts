@@ -5,7 +5,9 @@ import type { AddVoterRequest, KafkaQuorum, QuorumReplica } from "../../client/g
 import { QuorateError } from "../../client/http/quorate-error.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { counted } from "../../client/sentences/words.ts";
+import { replacementAdvice } from "../../src/controller/api/verification.ts";
 import {
+  awaitsReplacement,
   observersAmong,
   POLL_MS,
   toleranceLine,
@@ -168,18 +170,11 @@ export class VoterChanges {
       } catch (error) {
         if (!hasCode(error, 409) && !hasCode(error, NOT_POSSIBLE_YET)) throw error;
         const quorum = await this.#quorum();
-        const [observer] = observersAmong(quorum, [id]);
         if (error.errorCode === NOT_POSSIBLE_YET) return joinObstacle(id, quorum, error.message);
-        const fetchedMs = voterOf(quorum, id)?.last_fetch_timestamp_ms ?? -1;
-        if (
-          !isHosted(quorum) &&
-          observer !== undefined &&
-          observer.last_fetch_timestamp_ms > fetchedMs
-        ) {
-          throw new Error(
-            `Controller ${id} is a voter with another directory. Run \`quorate voter replace ${id}\`.`,
-          );
-        }
+        const voter = voterOf(quorum, id);
+        // With a margin, a controller that has just been formatted would be reported as a voter.
+        if (!isHosted(quorum) && voter !== undefined && awaitsReplacement(quorum, voter, 0))
+          throw new Error(replacementAdvice(id));
         isAdded = false;
         return null;
       }

@@ -54,16 +54,18 @@ export function observersAmong(
     .sort((a, b) => b.last_fetch_timestamp_ms - a.last_fetch_timestamp_ms);
 }
 
-/** Whether the controller of `voter` fetches with another directory than the voter's, so that it has no vote. */
-export function awaitsReplacement(quorum: KafkaQuorum, voter: QuorumReplica): boolean {
+/**
+ * Whether the controller of `voter` fetches with another directory than the voter's, so that it has no vote. The last fetch of
+ * that directory must be more than `marginMs` after the voter's.
+ */
+export function awaitsReplacement(
+  quorum: KafkaQuorum,
+  voter: QuorumReplica,
+  marginMs = WATCH_MS,
+): boolean {
   const [observer] = observersAmong(quorum, [voter.replica_id]);
   if (observer === undefined || voter.is_leader) return false;
-  return observer.last_fetch_timestamp_ms - voter.last_fetch_timestamp_ms > WATCH_MS;
-}
-
-/** What to do about a voter for which `awaitsReplacement` holds. */
-export function replacementAdvice(id: number): string {
-  return `Controller ${id} runs with a new directory, which is not a voter yet. Run \`quorate voter replace ${id}\`.`;
+  return observer.last_fetch_timestamp_ms - voter.last_fetch_timestamp_ms > marginMs;
 }
 
 export function voterIdsText({ voters }: KafkaQuorum): string {

@@ -11,7 +11,6 @@ import {
 import { requireNodeSqlite } from "../../host/storage/databases/node-version.ts";
 import { addClientCommand, clientOf, type GatewayOptions } from "../command/client-command.ts";
 import { note, show } from "../command/output.ts";
-import { awaitsReplacement, replacementAdvice } from "../quorum/voter-state.ts";
 
 interface VerifyOptions extends GatewayOptions {
   readonly data?: string;
@@ -63,14 +62,8 @@ export async function verifyQuorum(
     },
   });
   const elapsedMs = nowMs() - startedMs;
-  // The leader reaches a voter by its address, where a controller with a new directory also responds.
-  const { value: quorum } = await client.quorum.get();
-  const replaced = quorum.voters.filter((voter) => awaitsReplacement(quorum, voter));
   const controllers = value.voters.map(
     ({ controller_id: id, state, digest, detail, last_repair }) => {
-      if (replaced.some(({ replica_id }) => replica_id === id)) {
-        return { id, state: "unavailable", digest: null, detail: replacementAdvice(id) } as const;
-      }
       if (state !== "equal" || last_repair === null || last_repair.age_ms > elapsedMs) {
         return { id, state, digest, detail };
       }

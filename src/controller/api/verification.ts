@@ -29,6 +29,11 @@ export interface VoterProgress {
   readonly repair: { readonly fault: FaultName; readonly ageMs: number } | null;
 }
 
+/** What to do about a controller that runs with another directory than the one in the voter set. */
+export function replacementAdvice(id: number): string {
+  return `Controller ${id} runs with a new directory, which is not a voter yet. Run \`quorate voter replace ${id}\`.`;
+}
+
 export interface VerificationReport {
   /** The digests cover the records below this offset. */
   readonly endOffset: number;

@@ -94,14 +94,16 @@ export class Comparisons {
       digestVersion: DIGEST_VERSION,
       ...options,
     };
-    const requestDigest: RequestDigest = (voterId, body, onResult) => {
+    const voters = replica.voters();
+    const requestDigest: RequestDigest = (voterId, common, onResult) => {
+      const body = { ...common, directoryId: voters.find(({ id }) => id === voterId)?.directoryId };
       if (peerMessages.apachePeers.has(voterId) && voterId !== controllerId)
         onResult(OF_APACHE, scheduler.nowMs);
       else if (voterId !== controllerId)
         peerMessages.request(voterId, COMPUTE_DIGEST, body, onResult);
       else onResult(this.#self.onRequest(body, scheduler.nowMs), scheduler.nowMs);
     };
-    const voterIds = replica.voters().map(({ id }) => id);
+    const voterIds = voters.map(({ id }) => id);
     this.#wanted = null;
     this.#round = new ComparisonRound(request, voterIds, requestDigest, nowMs);
     return this.#round;

@@ -19,6 +19,8 @@ export interface DigestRequest extends RoundId {
   readonly scrubs: boolean;
   /** Whether the voter works without pauses. */
   readonly isUrgent: boolean;
+  /** The directory of the receiver in the leader's voter set. An earlier build does not send it. */
+  readonly directoryId?: string | undefined;
 }
 
 export interface Verdict extends RoundId {
@@ -53,6 +55,7 @@ export const COMPUTE_DIGEST: MessageKind<DigestRequest, VoterProgress> = {
     digestVersion: COUNT,
     scrubs: v.boolean(),
     isUrgent: v.boolean(),
+    directoryId: v.optional(v.string()),
   }),
   response: v.object({
     state: v.picklist([...PENDING_STATES, ...FINAL_STATES]),

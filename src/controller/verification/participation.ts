@@ -5,10 +5,11 @@
  */
 
 import { DamageError } from "../../base/damage-error.ts";
+import { isReplicaOf } from "../../raft/membership/voter-set.ts";
 import type { Snapshot } from "../../raft/storage/snapshot-store.ts";
 import { DIGEST_VERSION } from "../../state/snapshots/state-digest.ts";
 import type { FaultName } from "../api/faults.ts";
-import type { VoterProgress } from "../api/verification.ts";
+import { replacementAdvice, type VoterProgress } from "../api/verification.ts";
 import { DigestJob, type SnapshotCheck } from "./digest-job.ts";
 import { type DigestRequest, isSameRound, type Verdict } from "./messages.ts";
 import type { Scrub } from "./scrub.ts";
@@ -86,6 +87,12 @@ export class Participation {
   }
 
   #progress(request: DigestRequest, nowMs: number): Omit<VoterProgress, "repair"> {
+    const id = this.#parts.controllerId;
+    const { directoryId } = this.#parts.settings.membership;
+    // The leader reaches a voter by its address, where a controller with a new directory also responds. That one has no vote.
+    const voter = { id, directoryId: request.directoryId ?? directoryId };
+    if (!isReplicaOf(voter, { id, directoryId }))
+      return { state: "unavailable", detail: replacementAdvice(id), digest: null };
     const damage = knownDamage(this.#parts.faults);
     if (damage !== null) {
       return { state: "damaged", detail: `${damage.name}: ${damage.detail}`, digest: null };

@@ -1,5 +1,6 @@
 /** What the scrub and the comparison of states work on. */
 
+import type { Uuid } from "../../base/uuid.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { ElectionStore } from "../../raft/storage/election-store.ts";
@@ -17,6 +18,7 @@ import type { ScrubPositionStore } from "./scrub-position.ts";
 
 export interface VerificationParts {
   readonly controllerId: number;
+  readonly settings: { readonly membership: { readonly directoryId: Uuid } };
   /** The time between two periodic verifications; Infinity switches them off, and the one after a start. */
   readonly intervalMs: number;
   readonly stores: {

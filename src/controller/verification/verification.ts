@@ -4,6 +4,7 @@
  * they never wake an idle controller.
  */
 
+import { isReplicaOf } from "../../raft/membership/voter-set.ts";
 import { Comparisons } from "./comparisons.ts";
 import {
   COMPUTE_DIGEST,
@@ -150,8 +151,9 @@ export class Verification {
   #requestRound(nowMs: number): void {
     const { replica, metadata, faults, peerMessages, controllerId } = this.#parts;
     const isReady = replica.isLeader ? this.comparisons.canStart : metadata.isCaughtUp(nowMs);
-    // A round includes only the ids of the voters.
-    const isIncluded = replica.voters().some(({ id }) => id === controllerId);
+    // A round judges only the voters.
+    const self = { id: controllerId, directoryId: this.#parts.settings.membership.directoryId };
+    const isIncluded = replica.voters().some((voter) => isReplicaOf(voter, self));
     if (!isReady || !isIncluded || replica.leaderId === -1) return;
     if (this.#scrub.isUrgent || knownDamage(faults) !== null) return;
     this.#requestMs = nowMs + this.#retryMs;

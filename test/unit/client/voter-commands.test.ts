@@ -129,6 +129,10 @@ test("status and verify fail with the remedy until the new directory of a contro
     last: detail,
     unequal: [{ id, state: "unavailable", digest: null, detail }],
   });
+  const { value: report } = await client.quorum.verify();
+  expect(report.voters.filter(({ state }) => state !== "equal")).toMatchObject([
+    { controller_id: id, state: "unavailable", digest: null, detail },
+  ]);
   await changes.replace(id, id);
   expect(await findings()).toMatchObject({ health: "healthy", unequal: [] });
 });
