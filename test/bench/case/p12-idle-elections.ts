@@ -3,7 +3,7 @@
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { waitMs } from "../../harness/wait.ts";
-import { createMachines } from "../network/machines.ts";
+import { createMachines, type Machines } from "../network/machines.ts";
 import { type Quorum, settle, startQuorateQuorum } from "../network/quorums.ts";
 import { IDLE_MINUTES, networkMetric, ROUND_TRIPS_MS } from "../network/results.ts";
 import type { Case } from "./case.ts";
@@ -32,10 +32,12 @@ export const idleElections: Case = {
 };
 
 async function countElections(minutes: number): Promise<number[]> {
+  const created: Machines[] = [];
   const quorums: Quorum[] = [];
   try {
     for (const roundTripMs of ROUND_TRIPS_MS) {
       const machines = await createMachines(join(tmpdir(), `idle-${roundTripMs}`), roundTripMs);
+      created.push(machines);
       const quorum = await startQuorateQuorum(machines);
       quorums.push(quorum);
       await settle(quorum);
@@ -45,6 +47,6 @@ async function countElections(minutes: number): Promise<number[]> {
     await waitMs(minutes * 60_000);
     return (await epochs()).map((epoch, index) => epoch - first[index]!);
   } finally {
-    await Promise.all(quorums.map((quorum) => quorum.close()));
+    await Promise.all(created.map(({ network }) => network.close()));
   }
 }

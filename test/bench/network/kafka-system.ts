@@ -103,7 +103,7 @@ export class KafkaSystem implements System {
   }
 
   async close(): Promise<void> {
-    await Promise.all(this.#quorum.members.map((member) => member.kill()));
+    await this.#quorum.close();
     await this.#cluster?.close();
   }
 

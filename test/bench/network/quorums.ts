@@ -65,7 +65,7 @@ export async function startQuorateQuorum(machines: Machines): Promise<Quorum> {
     });
   }
   for (const member of members) await member.start();
-  return { name: "quorate", bootstrap, ...sideOf(machines, clusterId, members) };
+  return { name: "quorate", bootstrap, ...sideOf(clusterId, members) };
 }
 
 export async function startApacheQuorum(machines: Machines): Promise<Quorum> {
@@ -89,11 +89,15 @@ export async function startApacheQuorum(machines: Machines): Promise<Quorum> {
       start: () => node.start(),
     });
   }
-  return { name: "apache", bootstrap, ...sideOf(machines, clusterId, members) };
+  return { name: "apache", bootstrap, ...sideOf(clusterId, members) };
 }
 
-function sideOf({ network }: Machines, clusterId: string, members: readonly Member[]) {
-  return { clusterId, members, restartInspected: null, close: () => network.close() };
+/** The network belongs to the code that has created the machines, so `close` only ends the controllers. */
+function sideOf(clusterId: string, members: readonly Member[]) {
+  const close = async (): Promise<void> => {
+    await Promise.all(members.map((member) => member.kill()));
+  };
+  return { clusterId, members, restartInspected: null, close };
 }
 
 /** The port of a member in the test network. */

@@ -15,8 +15,9 @@ import { untilLevel } from "../level.ts";
 
 export const BROKERS = [101, 102, 103] as const;
 
+const GIVE_UP_MS = 120_000;
 /** Fencing 100 brokers with 100,000 topics takes several minutes on a slow machine. */
-const GIVE_UP_MS = 600_000;
+const GIVE_UP_MS_PER_BROKER = 6000;
 const POLL_MS = 200;
 /** Longer than the interval of the periodic tasks and of the checks of broker sessions. */
 const QUIET_MS = 1500;
@@ -82,7 +83,8 @@ export class LargeQuorum {
   async fail(brokerIds: readonly number[]): Promise<void> {
     await Promise.all(brokerIds.map((id) => this.cluster.broker(id).stop()));
     if (brokerIds.length === this.cluster.brokerIds.length) {
-      await this.image.untilLeaderless((count) => count === this.topics, GIVE_UP_MS);
+      const timeoutMs = Math.max(GIVE_UP_MS, GIVE_UP_MS_PER_BROKER * brokerIds.length);
+      await this.image.untilLeaderless((count) => count === this.topics, timeoutMs);
     } else for (const id of brokerIds) await this.untilOutOfSync(id);
   }
 
@@ -117,7 +119,7 @@ export class LargeQuorum {
   }
 }
 
-/** Polls a condition. Throws if it does not hold within ten minutes. */
+/** Polls a condition. Throws if it does not hold within two minutes. */
 export async function until(what: string, holds: () => Promise<boolean>): Promise<void> {
   for (const endMs = performance.now() + GIVE_UP_MS; !(await holds()); await waitMs(POLL_MS)) {
     if (performance.now() > endMs) throw new Error(`Timed out waiting until: ${what}`);

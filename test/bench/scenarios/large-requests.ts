@@ -89,8 +89,7 @@ export function clusterAcl(index: number): AclCreation {
   return { ...ON_CLUSTER, principal: `User:${index}`, operation: 8 };
 }
 
-/** Requests that allow anonymous clients everything on the cluster, and add a principal for each topic, 50,000 at most. */
-export function* clusterAclCreations(topics: number): Iterable<RequestInit<"createAcls">> {
-  yield { creations: [{ ...ON_CLUSTER, principal: "User:ANONYMOUS", operation: 2 }] };
-  yield* inRequests(Math.min(topics, MOST_PRINCIPALS), clusterAcl);
+/** Requests that add an ACL on the cluster for as many principals as there are topics, 50,000 at most. */
+export function clusterAclCreations(topics: number): Iterable<RequestInit<"createAcls">> {
+  return inRequests(Math.min(topics, MOST_PRINCIPALS), clusterAcl);
 }
