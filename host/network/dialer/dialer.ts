@@ -15,7 +15,7 @@ import { encodeHeader } from "../../../workers/bindings/stream-header.ts";
 import { withPrivateUmask } from "../../storage/secrets/private-files.ts";
 import { readHeader } from "../front/read-header.ts";
 import type { ListenerTls } from "../tls/listener-tls.ts";
-import { certificateFailure, tlsFailure } from "../tls/tls-failures.ts";
+import { certificateFailure, firstError, tlsFailure } from "../tls/tls-failures.ts";
 import { handshake } from "./handshake.ts";
 
 type Callback = Parameters<LookupFunction>[2];
@@ -160,8 +160,7 @@ function failureOf(
   tls: ListenerTls | null,
 ): PeerFailure {
   if (error instanceof PeerFailure) return error;
-  // A name with several addresses fails with one error for each.
-  const first = error instanceof AggregateError ? error.errors[0] : error;
+  const first = firstError(error as Error);
   const { code = "", message } = first as Error & { code?: string };
   if (!isConnected) return new PeerFailure("unreachable", message);
   if (peer instanceof TLSSocket && peer.authorizationError)

@@ -135,7 +135,7 @@ function hasUsage({ raw }: X509Certificate, oid: string): boolean {
   return usages === null || fieldsOf(usages).some(({ content }) => content.toString("hex") === oid);
 }
 
-function hasExpired({ validTo }: X509Certificate): boolean {
+export function hasExpired({ validTo }: X509Certificate): boolean {
   return Date.parse(validTo) < Date.now();
 }
 

@@ -3,6 +3,7 @@
 import type { TLSSocket } from "node:tls";
 import { PeerFailure } from "../../../workers/bindings/dial.ts";
 import { expiryMs, type StoreContent } from "./store-content.ts";
+import { hasExpired } from "./strict-rules.ts";
 import { subjectName } from "./subject-name.ts";
 
 const UNTRUSTED = "its certificate is not signed by an authority in the trust store";
@@ -65,12 +66,17 @@ export function certificateFailure(
     return `${reason}, or needs an authority key identifier because several are named ${listOf(ambiguousSubjects)}`;
   if (code !== "CERT_HAS_EXPIRED") return reason;
   const expired = certificates
-    .filter((one) => expiryMs(one) < Date.now())
+    .filter(hasExpired)
     .sort((a, b) => expiryMs(b) - expiryMs(a))
     .map(({ raw }) => subjectName(raw));
   return expired.length === 0
     ? reason
     : `${reason} (expired in the trust store: ${listOf(expired)})`;
+}
+
+/** A connection to a name with several addresses fails with one error for each. Returns the first. */
+export function firstError(error: Error): Error {
+  return error instanceof AggregateError ? error.errors[0] : error;
 }
 
 function listOf(subjects: readonly string[]): string {

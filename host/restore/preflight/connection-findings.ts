@@ -9,7 +9,7 @@ import { addressText, type ControllerFile } from "../../controller/controller-fi
 import type { Certificates } from "../../controller/network.ts";
 import type { ListenerTls } from "../../network/tls/listener-tls.ts";
 import { predictClientRefusal } from "../../network/tls/strict-rules.ts";
-import { tlsFailure } from "../../network/tls/tls-failures.ts";
+import { firstError, tlsFailure } from "../../network/tls/tls-failures.ts";
 import { blocker, type Finding, note } from "./finding.ts";
 import { type ServerTrial, tryInMemory, tryServer } from "./trial-handshakes.ts";
 
@@ -133,7 +133,6 @@ function refusalAsClient({ chain }: ServerTrial, tls: ListenerTls | null): strin
 }
 
 function reasonOf(error: Error): string {
-  // A name with several addresses fails with one error for each.
-  const first: Error = error instanceof AggregateError ? error.errors[0] : error;
+  const first = firstError(error);
   return tlsFailure(first) ?? first.message;
 }

@@ -264,6 +264,12 @@ const register = route({
   permission: CLUSTER_ACTION,
   async handle(call) {
     const { body, clusterId, links } = call;
+    // A broker refuses such an id in its own properties. The controller does not check it, because a combined node has both roles.
+    if (call.quorumClient.directory.ids().includes(body.broker_id)) {
+      throw badRequest(
+        `Field "broker_id" is ${body.broker_id}, the node id of a controller. Each broker needs an id that no controller has.`,
+      );
+    }
     const incarnationId: Uuid = body.incarnation_id ?? (await call.newUuid("incarnation"));
     const logDirs: Uuid[] = body.log_dirs ?? [await call.newUuid("log directory")];
     const features =
@@ -272,12 +278,6 @@ const register = route({
         minSupportedVersion: feature.min_version,
         maxSupportedVersion: feature.max_version,
       })) ?? (await featuresOfCluster(call.quorumClient));
-    // A broker refuses such an id in its own properties. The controller does not check it, because a combined node has both roles.
-    if (call.quorumClient.directory.ids().includes(body.broker_id)) {
-      throw badRequest(
-        `Field "broker_id" is ${body.broker_id}, the node id of a controller. Each broker needs an id that no controller has.`,
-      );
-    }
     const request: RequestInit<"brokerRegistration"> = {
       brokerId: body.broker_id,
       clusterId,
