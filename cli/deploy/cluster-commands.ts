@@ -145,10 +145,8 @@ async function create(given: string | undefined, options: Options): Promise<void
     cluster_id: options.clusterId,
     first_port: options.kafkaPort,
   };
-  // A repeated creation succeeds like the first one. The creation also reports any other error of this request.
-  const earlier = await client.registry.get(name).catch(() => null);
-  const { value } = await client.cluster.create({ ...settings, ...identity });
-  if (earlier?.value.state === "active")
+  const { value, replayed } = await client.cluster.create({ ...settings, ...identity });
+  if (replayed && value.name !== undefined)
     note(
       `Cluster ${name} exists already, and keeps its brokers and topics. For a new one, run: quorate cluster create <name>`,
     );

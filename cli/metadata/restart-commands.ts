@@ -8,7 +8,7 @@ import type { StopQuery } from "../../client/areas/brokers.ts";
 import { NOT_POSSIBLE_YET } from "../../client/areas/quorum.ts";
 import type { KafkaStopCheck, QuorateClient } from "../../client/quorate-client.ts";
 import { brokerList, capitalized, counted } from "../../client/sentences/words.ts";
-import { explain, withoutRequestId } from "../../host/output/explain.ts";
+import { explain } from "../../host/output/explain.ts";
 import { integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import {
@@ -39,6 +39,8 @@ interface RestartOptions {
 /** The result of one attempt, with the exit status of the command if it ends there. */
 interface Attempt extends Output {
   readonly status: 0 | typeof NOT_YET_STATUS | typeof UNAVOIDABLE_STATUS;
+  /** The message of a failed request. Unlike the printed line, it stays the same when the request is repeated. */
+  readonly errorMessage?: string;
 }
 
 export function addRestartCommands(broker: Command): void {
@@ -141,9 +143,7 @@ async function enableMaintenance(
       if (requestErrorOf(error)?.errorCode !== NOT_POSSIBLE_YET) throw error;
       wasRefused = true;
       const after = force ? null : await check(client, query);
-      return after !== null && after.status !== 0
-        ? after
-        : said(NOT_YET_STATUS, explain(error), fields);
+      return after !== null && after.status !== 0 ? after : failed(error, fields);
     }
   }
   async function awaitDrained(): Promise<Attempt> {
@@ -224,13 +224,14 @@ async function repeatUntil(endMs: number, stage: () => Promise<Attempt>): Promis
       const isTemporary =
         status === ExitStatus.UNAVAILABLE || status === ExitStatus.OUTCOME_UNKNOWN;
       if (!isTemporary || performance.now() >= endMs) throw error;
-      return said(NOT_YET_STATUS, explain(error), {});
+      return failed(error, {});
     });
     const nowMs = performance.now();
     if (attempt.status !== NOT_YET_STATUS || nowMs >= endMs) return attempt;
-    const [reason = ""] = attempt.lines;
-    if (withoutRequestId(reason) !== printed) note(`Waiting. ${reason}`);
-    printed = withoutRequestId(reason);
+    const [line = ""] = attempt.lines;
+    const reason = attempt.errorMessage ?? line;
+    if (reason !== printed) note(`Waiting. ${line}`);
+    printed = reason;
     // The check of a large cluster must not keep a controller busy.
     await sleep(Math.min(Math.max(POLL_MS, nowMs - startedMs), endMs - nowMs));
   }
@@ -321,4 +322,10 @@ function riskLines(result: KafkaStopCheck): string[] {
 
 function said(status: Attempt["status"], message: string, fields: object): Attempt {
   return { ...changeOutput(message, fields), status };
+}
+
+/** An attempt whose request has failed, and may succeed later. */
+function failed(error: unknown, fields: object): Attempt {
+  const errorMessage = error instanceof Error ? error.message : String(error);
+  return { ...said(NOT_YET_STATUS, explain(error), fields), errorMessage };
 }

@@ -10,7 +10,7 @@ export interface ApiResponse<T> {
   readonly etag: string | null;
   /** The id of the request in the gateway's log. */
   readonly requestId: string | null;
-  /** True when an earlier request with the same idempotency key has made the change. */
+  /** True when an earlier request with the same idempotency key has made the change, or has created the same cluster. */
   readonly replayed: boolean;
 }
 

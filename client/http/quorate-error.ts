@@ -5,6 +5,7 @@ import { integerHeader } from "./api-response.ts";
 interface ErrorFacts {
   readonly status: number | null;
   readonly errorCode: number | null;
+  readonly reason?: string | null;
   readonly requestId?: string | null;
   readonly retryAfterMs?: number | null;
   readonly etag?: string | null;
@@ -18,6 +19,8 @@ export class QuorateError extends Error {
   readonly status: number | null;
   /** The status or a more specific code of five digits (docs/reference/http-api.md). */
   readonly errorCode: number | null;
+  /** Tells apart errors with the same `errorCode`, from the header Quorate-Error-Reason; null without it. */
+  readonly reason: string | null;
   /** The id of the request in the gateway's log. */
   readonly requestId: string | null;
   /** The time to wait before a retry, from the header Retry-After; null without it. */
@@ -32,6 +35,7 @@ export class QuorateError extends Error {
     this.name = "QuorateError";
     this.status = facts.status;
     this.errorCode = facts.errorCode;
+    this.reason = facts.reason ?? null;
     this.requestId = facts.requestId ?? null;
     this.retryAfterMs = facts.retryAfterMs ?? null;
     this.etag = facts.etag ?? null;
@@ -47,7 +51,7 @@ export class QuorateError extends Error {
 const MAX_SHOWN_LENGTH = 300;
 const NOT_MODIFIED = 304;
 
-/** The `errorCode` of a running cluster that cannot serve the request: an Apache controller leads, or a follower has no copy yet. */
+/** The `errorCode` of a running cluster that cannot serve the request: an Apache controller leads, or a follower has no copy yet. Nothing was changed. */
 export const NOT_SERVED = 50302;
 
 /** The error for a response whose status is not 2xx. */
@@ -60,11 +64,11 @@ export async function errorOf(response: Response, isChange: boolean): Promise<Qu
       ? "The resource has not changed."
       : text.replaceAll(/\s+/g, " ").trim().slice(0, MAX_SHOWN_LENGTH);
   const seconds = integerHeader(headers, "Retry-After");
-  const isRefused =
-    body?.error_code === NOT_SERVED && body.message.endsWith("Nothing was changed.");
+  const isRefused = body?.error_code === NOT_SERVED;
   return new QuorateError(body?.message ?? `HTTP ${status} ${shown}`.trim(), {
     status,
     errorCode: body?.error_code ?? null,
+    reason: headers.get("Quorate-Error-Reason"),
     requestId: headers.get("X-Request-Id"),
     retryAfterMs: seconds === null ? null : 1000 * Math.max(seconds, 0),
     etag: headers.get("ETag"),

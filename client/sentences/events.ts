@@ -21,6 +21,8 @@ export interface LogEvent {
   readonly principal: string | null;
   /** The topic that the event concerns, if it is only one. It may have been deleted. */
   readonly topic: string | null;
+  /** What has happened to `topic`; null without a topic, and for changes of its partitions. */
+  readonly topicAction: "created" | "deleted" | "configured" | null;
   /** Some of the partitions with the most important change. */
   readonly partitions: readonly { readonly topic: string; readonly partition: number }[];
   /** The records that were added; fewer than the offsets span if they were filtered. */
@@ -145,6 +147,7 @@ function describe(summary: BatchSummary): Described {
     brokerAction: broker?.action ?? null,
     principal: cause?.principal ?? null,
     topic: summary.topic ?? null,
+    topicAction: topicActionOf(summary),
     partitions: partitionsOf(summary),
   };
   const similarKey =
@@ -208,6 +211,13 @@ function furtherPhrases(
 
 function joined(...parts: readonly (string | null)[]): string {
   return parts.filter(Boolean).join(": ");
+}
+
+function topicActionOf({ groups, topic }: BatchSummary): LogEvent["topicAction"] {
+  if (topic == null) return null;
+  if (groups.has("REMOVE_TOPIC_RECORD")) return "deleted";
+  if (groups.has("TOPIC_RECORD")) return "created";
+  return groups.has("CONFIG_RECORD") ? "configured" : null;
 }
 
 function partitionsOf({ groups }: BatchSummary): LogEvent["partitions"] {

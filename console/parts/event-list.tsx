@@ -91,6 +91,7 @@ function Sentence({
     text,
     brokerId,
     topic,
+    topicAction,
     partitions: [first],
   },
 }: {
@@ -101,7 +102,7 @@ function Sentence({
       {text.split(/(^broker \d+|(?<=topic )[\w.-]+|(?<![\w.-])[\w.-]+\/\d+)/).map((part) => {
         if (brokerId !== null && part === `broker ${brokerId}`)
           return <BrokerLink key={part} id={brokerId} />;
-        if (part === topic && !text.includes(`topic ${topic} was deleted`))
+        if (part === topic && topicAction !== "deleted")
           return (
             <a key={part} href={href(topicPath(part))}>
               {part}

@@ -31,6 +31,8 @@ interface Step {
 function stepsOf(events: readonly LogEvent[]): Step[] {
   const seen = (event: LogEvent | undefined) => event && <Seen event={event} />;
   const joined = events.filter(({ brokerAction }) => brokerAction === "unfenced");
+  const ofTopic = (action: "created" | "configured") =>
+    events.find(({ topic, topicAction }) => topic === "tour" && topicAction === action);
   const fenced = events.find(({ brokerAction }) => brokerAction === "session-expired");
   const elections = events.filter(({ kind }) => kind === "election");
   return [
@@ -55,7 +57,7 @@ function stepsOf(events: readonly LogEvent[]): Step[] {
       commands: (
         <Command text={curl("POST", "/topics", { topic_name: "tour", partitions_count: 3 })} />
       ),
-      result: seen(events.find(({ text }) => text.startsWith("topic tour was created"))),
+      result: seen(ofTopic("created")),
     },
     {
       title: "Change a config",
@@ -64,12 +66,7 @@ function stepsOf(events: readonly LogEvent[]): Step[] {
       commands: (
         <Command text={curl("PUT", "/topics/tour/configs/retention.ms", { value: "3600000" })} />
       ),
-      result: seen(
-        events.find(
-          ({ kind, topic, text }) =>
-            kind === "other" && topic === "tour" && text.includes("of topic tour"),
-        ),
-      ),
+      result: seen(ofTopic("configured")),
     },
     {
       title: "Lose a broker",

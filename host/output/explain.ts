@@ -14,9 +14,7 @@ export function explain(error: unknown, principal = ""): string {
   if (!(error instanceof QuorateError)) {
     return printable(error instanceof Error ? error.message : String(error));
   }
-  const namesPartition = /^Partition \d+ of topic/.test(error.message);
-  const message =
-    error.errorCode === UNKNOWN_TOPIC && !namesPartition ? UNKNOWN_TOPIC_TEXT : error.message;
+  const message = error.reason === "unknown-topic" ? UNKNOWN_TOPIC_TEXT : error.message;
   const parts = [printable(message).replace(/(?<![.?])$/, ".")];
   if (error.isOutcomeUnknown) {
     parts.push("The change may have been applied. Check before retrying.");
@@ -25,11 +23,6 @@ export function explain(error: unknown, principal = ""): string {
   if (advice !== null) parts.push(advice);
   if (error.requestId !== null) parts.push(`(request ${error.requestId})`);
   return parts.join(" ");
-}
-
-/** The part of a line of `explain` that stays the same when the request is repeated. */
-export function withoutRequestId(line: string): string {
-  return line.replace(/ \(request \S+\)$/, "");
 }
 
 /** Advice for the message of a request that got no response; null unless its TLS handshake failed. */
@@ -43,7 +36,7 @@ export function tlsAdviceFor(message: string): string | null {
 }
 
 function adviceFor(
-  { status, errorCode, retryAfterMs, message }: QuorateError,
+  { status, errorCode, reason, retryAfterMs, message }: QuorateError,
   principal: string,
 ): string | null {
   switch (status) {
@@ -53,13 +46,14 @@ function adviceFor(
         "Is a quorum running there? Use --url for another address, or for several with commas."
       );
     case 400:
+      // The text is Apache's. Kafka's protocol has one error code for this and for an invalid replication factor.
       return message.includes("All brokers are currently fenced")
         ? "The cluster has no broker that can take a replica. Start one, and retry when `quorate broker list` shows it as active."
         : null;
     case 401:
-      if (message.includes("not an access token"))
+      if (reason === "not-an-access-token")
         return "The token of the deployment (BOOTSTRAP_TOKEN) is not valid inside a cluster. Pass an access token, such as the one from `quorate cluster create` or `quorate token first`, with --token-file or QUORATE_TOKEN.";
-      if (/bootstrap.token|token of the deployment/i.test(message))
+      if (reason === "bootstrap-token-required")
         return "Check the variable BOOTSTRAP_TOKEN. If it is not set, the command reads the token from deployment.env or .dev.vars in this folder.";
       return "Pass a valid access token with --token-file or QUORATE_TOKEN. Each cluster has its own.";
     case 403:

@@ -4,6 +4,7 @@
 
 import { accessSync, constants, existsSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import type { Damage } from "../../src/base/damage-error.ts";
 import { logJson } from "../../src/base/log-json.ts";
 import type { Salvaged } from "../../src/controller/node-event.ts";
 import { type LogEvent, parseEvent } from "../output/log-event.ts";
@@ -61,12 +62,19 @@ class Run {
   isCaughtUp = false;
 }
 
+type Loss = Omit<Damage, "part">;
+
+function requestedLoss({ detail, firstOffset, endOffset }: LogEvent): Loss {
+  const lostOffsets = { firstOffset: Number(firstOffset), endOffset: Number(endOffset) };
+  return { detail: String(detail), lostOffsets };
+}
+
 export class StorageGuard {
   readonly #options: StorageGuardOptions;
   /** The damage that ends the current run, by controller. */
   readonly #found = new Map<number, string>();
   /** The committed records that each controller is about to give up. */
-  readonly #givenUp = new Map<number, string>();
+  readonly #givenUp = new Map<number, Loss>();
   #run = new Run();
 
   constructor(options: StorageGuardOptions) {
@@ -79,7 +87,7 @@ export class StorageGuard {
     const wasCaughtUp = this.#run.isCaughtUp;
     this.#run = new Run();
     for (const id of controllerIds) recoveries.set(id, "other");
-    const copied = [...this.#givenUp].map(([id, detail]) => [id, this.#keepLog(id, detail)]);
+    const copied = [...this.#givenUp].map(([id, loss]) => [id, this.#keepLog(id, loss)]);
     const notices = controllerIds.flatMap((id) => {
       const detail = this.#prepare(id);
       return detail === null ? [] : [[id, detail]];
@@ -128,7 +136,7 @@ export class StorageGuard {
     const event = parseEvent(line);
     if (event === null) return null;
     if (event.event === "quarantine-requested") {
-      this.#givenUp.set(Number(event.controllerId), String(event.detail));
+      this.#givenUp.set(Number(event.controllerId), requestedLoss(event));
       return `the log of controller ${event.controllerId} is copied into quarantine`;
     }
     this.#followRepair(event);
@@ -141,8 +149,8 @@ export class StorageGuard {
     return tolerated === null ? null : this.#onDamage(tolerated);
   }
 
-  /** Returns the detail for the fault of the controller. */
-  #keepLog(controllerId: number, detail: string): string {
+  /** Returns the loss with the detail for the fault of the controller. */
+  #keepLog(controllerId: number, { detail, lostOffsets }: Loss): Loss {
     const folder = quarantineCommitted(
       databaseOf(this.#options.folder, controllerId),
       controllerId,
@@ -150,7 +158,7 @@ export class StorageGuard {
     this.#givenUp.delete(controllerId);
     const time = new Date().toISOString();
     this.#options.print(logJson({ event: "log-quarantined", controllerId, detail, folder, time }));
-    return `${detail}; they are kept in ${folder}`;
+    return { detail: `${detail}; they are kept in ${folder}`, lostOffsets };
   }
 
   #prepare(controllerId: number): string | null {

@@ -21,16 +21,26 @@ export interface Damage {
   readonly part: StoragePart;
   /** What is wrong and where. Contains no stored values, which may be secrets. */
   readonly detail: string;
+  /** For "committed-records": the offsets that the leader lacks. */
+  readonly lostOffsets?: LostOffsets | undefined;
+}
+
+export interface LostOffsets {
+  /** -1 if the leader has not revealed where its log differs. */
+  readonly firstOffset: number;
+  readonly endOffset: number;
 }
 
 export class DamageError extends Error implements Damage {
   override readonly name = "DamageError";
   readonly part: StoragePart;
   readonly detail: string;
+  readonly lostOffsets: LostOffsets | undefined;
 
-  constructor(part: StoragePart, detail: string) {
+  constructor(part: StoragePart, detail: string, lostOffsets?: LostOffsets) {
     super(`Damaged ${part}: ${detail}`);
     this.part = part;
     this.detail = detail;
+    this.lostOffsets = lostOffsets;
   }
 }

@@ -292,7 +292,9 @@ function truncateDiverging(core: Core, diverging: { epoch: number; endOffset: bi
   // lost data, and this log may be the last copy.
   if (endOffset < core.committedEndOffset) {
     const lost = `the committed offsets ${endOffset} to ${core.committedEndOffset - 1}`;
-    throw new DamageError("committed-records", `leader ${core.quorumState.leaderId} lacks ${lost}`);
+    const detail = `leader ${core.quorumState.leaderId} lacks ${lost}`;
+    const offsets = { firstOffset: endOffset, endOffset: core.committedEndOffset };
+    throw new DamageError("committed-records", detail, offsets);
   }
   truncate(core, endOffset);
   return true;

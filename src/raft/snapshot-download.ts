@@ -21,7 +21,9 @@ export function beginDownload(core: Core, { endOffset, epoch }: Part["snapshotId
   // would discard committed records.
   if (id.endOffset <= core.committedEndOffset) {
     const lost = `committed offsets below ${core.committedEndOffset}`;
-    throw new DamageError("committed-records", `leader ${core.quorumState.leaderId} lacks ${lost}`);
+    const detail = `leader ${core.quorumState.leaderId} lacks ${lost}`;
+    const offsets = { firstOffset: -1, endOffset: core.committedEndOffset };
+    throw new DamageError("committed-records", detail, offsets);
   }
   const writer = core.snapshots.begin(id, "fetched", core.nowMs);
   core.download = { id, leaderEpoch: core.quorumState.epoch, writer };

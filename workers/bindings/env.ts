@@ -94,7 +94,7 @@ export interface Env {
   LOST_STORAGE?: string;
   /** "true" for `NodeOptions.isStorageComplete` at the first start of the controller in this process. */
   IS_STORAGE_COMPLETE?: string | null;
-  /** A JSON object that says, by controller id, why a local host has just copied a database. Absent on other hosts. */
+  /** A JSON object that says, by controller id, for which `Damage` a local host has just copied a database. Absent on other hosts. */
   QUARANTINED_LOGS?: string;
   /** A JSON object with `NodeOptions.salvaged` by controller id. */
   SALVAGED?: string | null;

@@ -7,8 +7,10 @@ import type { Env } from "../bindings/env.ts";
 
 /** The damage for which the host has copied the database before it started this process; undefined without one. */
 export function quarantinedDamage(env: Env, controllerId: number): Damage | undefined {
-  const detail: string | undefined = JSON.parse(env.QUARANTINED_LOGS ?? "{}")[controllerId];
-  return detail === undefined ? undefined : { part: "committed-records", detail };
+  const loss: Omit<Damage, "part"> | undefined = JSON.parse(env.QUARANTINED_LOGS ?? "{}")[
+    controllerId
+  ];
+  return loss && { part: "committed-records", ...loss };
 }
 
 /** Whether the repair of `damage` has to wait for the host. */
@@ -18,10 +20,9 @@ export function needsQuarantine(env: Env, controllerId: number, damage: Damage):
   if (JSON.parse(env.FORMAT_DOCUMENT ?? "{}").isFollower === true) return false;
   // While no intact leader is available, the voter opens its log again, and finds the same loss.
   const copied = quarantinedDamage(env, controllerId);
-  return copied === undefined || lostOffsets(copied) !== lostOffsets(damage);
+  return copied === undefined || !isSameLoss(copied, damage);
 }
 
-/** The part of the detail that names neither the leader nor the folder of the copy. */
-function lostOffsets({ detail }: Damage): string {
-  return /committed offsets [^;]+/.exec(detail)?.[0] ?? detail;
+function isSameLoss({ lostOffsets: a }: Damage, { lostOffsets: b }: Damage): boolean {
+  return a !== undefined && a.firstOffset === b?.firstOffset && a.endOffset === b.endOffset;
 }

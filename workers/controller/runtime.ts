@@ -381,7 +381,7 @@ export class Runtime implements ConnectionHandler {
     this.#faults.onDamage(damage);
     if (!needsQuarantine(this.#env, this.#controllerId, damage)) return;
     this.#faults.isAwaitingQuarantine = true;
-    this.#log("quarantine-requested", { detail: damage.detail });
+    this.#log("quarantine-requested", { detail: damage.detail, ...damage.lostOffsets });
   }
 
   #perform(effect: NodeEffect, nowMs: number): void {

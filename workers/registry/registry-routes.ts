@@ -83,6 +83,7 @@ export async function requireDeploymentToken(quorumClient: QuorumClient): Promis
   if (canManage(quorumClient)) return;
   throw unauthenticated(
     "Managing clusters needs the token of the deployment. Expected: Authorization: Bearer <the secret BOOTSTRAP_TOKEN>.",
+    "bootstrap-token-required",
   );
 }
 

@@ -6,24 +6,21 @@ import {
   type Properties,
 } from "../../../src/controller/properties/listeners.ts";
 import { unsupportedProperties } from "../../../src/controller/properties/refused-properties.ts";
-import { voterLogin } from "../../../src/controller/properties/sasl-config.ts";
+import {
+  UnsupportedMechanismError,
+  voterLogin,
+} from "../../../src/controller/properties/sasl-config.ts";
 import { listItems } from "../../../src/state/java/java-text.ts";
 import { resolveConfigProviders } from "../../controller/config-providers.ts";
 import { type ControllerFile, controllerFileOf } from "../../controller/controller-file.ts";
 
 const AUTHORIZER = "authorizer.class.name";
 
-/** For the refusals that do not say what to do on a running cluster. */
-const REMEDIES: ReadonlyMap<RegExp, string> = new Map([
-  [
-    /: the mechanism /,
-    "Other listeners of the brokers can keep it. If the nodes use it towards the controllers, first move them to a supported mechanism or to client certificates.",
-  ],
-  [
-    /^Invalid authorizer\.class\.name/,
-    "Express its rules as ACLs, and change the class on the controllers first.",
-  ],
-]);
+// These two refusals do not say what to do on a running cluster.
+const MECHANISM_REMEDY =
+  "Other listeners of the brokers can keep it. If the nodes use it towards the controllers, first move them to a supported mechanism or to client certificates.";
+const AUTHORIZER_REMEDY =
+  "Express its rules as ACLs, and change the class on the controllers first.";
 
 interface CheckedProperties {
   /** One line for each, with its remedy. */
@@ -35,12 +32,12 @@ interface CheckedProperties {
 /** A combined node counts with its controller listeners only. Opens no key store. */
 export function checkProperties(given: Properties): CheckedProperties {
   const blockers = new Set<string>();
-  const attempt = <T>(check: () => T): T | null => {
+  const attempt = <T>(check: () => T, ownRemedy?: string): T | null => {
     try {
       return check();
     } catch (error) {
       const { message } = error as Error;
-      const remedy = [...REMEDIES].find(([pattern]) => pattern.test(message))?.[1];
+      const remedy = error instanceof UnsupportedMechanismError ? MECHANISM_REMEDY : ownRemedy;
       blockers.add(remedy === undefined ? message : `${message.replace(/\.?$/, ".")} ${remedy}`);
       return null;
     }
@@ -53,7 +50,8 @@ export function checkProperties(given: Properties): CheckedProperties {
     properties.delete(name);
   }
   const authorizer = { [AUTHORIZER]: properties.get(AUTHORIZER) ?? "" };
-  if (attempt(() => controllerConfig(authorizer)) === null) properties.delete(AUTHORIZER);
+  if (attempt(() => controllerConfig(authorizer), AUTHORIZER_REMEDY) === null)
+    properties.delete(AUTHORIZER);
   const providers = [...given].filter(([name]) => name.startsWith("config.providers"));
   const file = attempt(() => {
     const read = controllerFileOf(new Map([...providers, ...properties]));

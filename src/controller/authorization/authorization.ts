@@ -75,6 +75,8 @@ export function authorizationRefusal(api: ApiName, caller: Caller): Refusal | nu
     return new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR, "The ACLs are not known yet.");
   }
   if (operation === "per-resource" || caller.authorize(onCluster(operation))) return null;
+  // The gateway names the permission of its route instead.
+  if (caller.kind !== "connection") return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
   const message = `Request ${APIS[api].name} needs ${nameOf(AclOperation, operation)} permission.`;
   return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message);
 }

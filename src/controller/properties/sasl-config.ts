@@ -110,10 +110,13 @@ function enabledMechanisms(properties: Properties, listener: string): SaslMechan
   return names.map((name) => supported(property, name));
 }
 
+/** A property names a SASL mechanism that Quorate does not implement. */
+export class UnsupportedMechanismError extends RangeError {}
+
 function supported(property: string, name: string): SaslMechanism {
   if (isSaslMechanism(name)) return name;
   const origin = name === DEFAULT_MECHANISM ? ", which is Kafka's default," : "";
-  throw new RangeError(
+  throw new UnsupportedMechanismError(
     `Invalid ${property}: the mechanism ${name}${origin} is not supported. Supported are ${SASL_MECHANISMS.join(", ")}.`,
   );
 }

@@ -39,6 +39,11 @@ const IP_QUOTAS: ReadonlyMap<string, Kind> = new Map([
 ]);
 const ENTITY_TYPES: ReadonlySet<string> = new Set(["user", "client-id", "ip"]);
 
+/** The quotas that an IP address can have, or else a user or a client id. */
+export function allowedQuotas({ isIp }: { readonly isIp: boolean }): ReadonlyMap<string, Kind> {
+  return isIp ? IP_QUOTAS : USER_QUOTAS;
+}
+
 /**
  * Each entity succeeds or fails as a whole. Error codes: INVALID_REQUEST for one entity, POLICY_VIOLATION for all when
  * there are too many changes. Repeating an entity is an error, although its first changes are applied.
@@ -115,7 +120,7 @@ function alter(
 ): NewRecord[] | Refusal {
   const problem = typeProblem(entity) ?? combinationProblem(entity);
   if (problem !== null) return invalid(problem);
-  const allowed = entity.names.has("ip") ? IP_QUOTAS : USER_QUOTAS;
+  const allowed = allowedQuotas({ isIp: entity.names.has("ip") });
   const current = view.clientQuotasOf(entity.parts);
   const records: NewRecord[] = [];
   for (const [key, value] of changes.entries()) {

@@ -109,7 +109,8 @@ test("a database that fails while it is used is moved before the next start", ()
 test("committed records are copied before the next start, which fails without the copy, and later damage does not delete them", () => {
   const { data, database, write, copies } = newFolder();
   const { guard, send } = newGuard(data);
-  expect(send("quarantine-requested", 2, { detail: "offsets 5 to 9" })).toBe(
+  const lostOffsets = { firstOffset: 5, endOffset: 10 };
+  expect(send("quarantine-requested", 2, { detail: "offsets 5 to 9", ...lostOffsets })).toBe(
     "the log of controller 2 is copied into quarantine",
   );
   symlinkSync("absent", copies);
@@ -118,7 +119,9 @@ test("committed records are copied before the next start, which fails without th
   const folder = join(copies, "committed-2.1");
   expect(guard.beforeStart()).toEqual({
     LOST_STORAGE: "{}",
-    QUARANTINED_LOGS: JSON.stringify({ 2: `offsets 5 to 9; they are kept in ${folder}` }),
+    QUARANTINED_LOGS: JSON.stringify({
+      2: { detail: `offsets 5 to 9; they are kept in ${folder}`, lostOffsets },
+    }),
   });
   expect(guard.beforeStart().QUARANTINED_LOGS).toBe("{}");
   for (let count = 0; count < 4; count++) {
@@ -129,12 +132,16 @@ test("committed records are copied before the next start, which fails without th
 });
 
 test("the same committed records are copied only once, also under another leader", () => {
-  const copied = { 2: "leader 1 lacks the committed offsets 5 to 9; they are kept in a folder" };
+  const copied = { 2: { detail: "of leader 1", lostOffsets: { firstOffset: 5, endOffset: 10 } } };
   const env = { QUARANTINED_LOGS: JSON.stringify(copied) } as Env;
-  const needsCopy = (detail: string) =>
-    needsQuarantine(env, 2, { part: "committed-records", detail });
-  expect(needsCopy("leader 3 lacks the committed offsets 5 to 9")).toBe(false);
-  expect(needsCopy("leader 3 lacks the committed offsets 5 to 90")).toBe(true);
+  const needsCopy = (firstOffset: number, endOffset: number) =>
+    needsQuarantine(env, 2, {
+      part: "committed-records",
+      detail: "of leader 3",
+      lostOffsets: { firstOffset, endOffset },
+    });
+  expect(needsCopy(5, 10)).toBe(false);
+  expect([needsCopy(5, 91), needsCopy(4, 10), needsCopy(-1, 10)]).toEqual([true, true, true]);
 });
 
 test("a failing database stays in place while another controller is repaired", () => {

@@ -69,6 +69,24 @@ test("ten topics that are created in a row fold into one event", async () => {
   expect(events).toEqual(["info: 10 topics were created with 20 partitions, by User:admin"]);
 });
 
+test("an event says whether its topic was created, configured or deleted", async () => {
+  const { client } = live;
+  const offset = (await client.log.batch()).value.last_offset + 1;
+  const config = { name: "retention.ms", value: "1000" };
+  await client.topics.create({ topic_name: "brief", configs: [config] });
+  await client.topicConfigs.set("brief", { ...config, value: "2000" });
+  await client.topics.delete("brief");
+  const { data } = (await client.log.read({ offset, maxRecords: 1000 })).value;
+  const events = collected(data)
+    .events()
+    .filter(({ topic }) => topic === "brief");
+  expect(events.map(({ topicAction }) => topicAction)).toEqual([
+    "created",
+    "configured",
+    "deleted",
+  ]);
+});
+
 test("an unclean election is critical, and is named as the cause of the leader", async () => {
   const { client } = live;
   const events = await eventsOf(async () => {

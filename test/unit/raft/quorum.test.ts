@@ -123,7 +123,10 @@ test("a follower aborts instead of truncating committed records (KAFKA-12460)", 
   const divergingEpoch = { epoch: 0, endOffset: 0n };
   const response = fetchResponse({ id: 3, epoch: 2 }, { divergingEpoch });
   expect(() => lone.respond<"fetch">(lastFetch(lone), response)).toThrow(
-    "leader 3 lacks the committed offsets 0 to 2",
+    expect.objectContaining({
+      detail: "leader 3 lacks the committed offsets 0 to 2",
+      lostOffsets: { firstOffset: 0, endOffset: 3 },
+    }),
   );
   expect(lone.log.endOffset).toBe(5);
 });

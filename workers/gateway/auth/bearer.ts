@@ -2,7 +2,7 @@
 
 import { parseToken } from "../../../src/controller/api/access-token-text.ts";
 import type { Credentials, RequestIdentity } from "../../../src/controller/api/request-identity.ts";
-import { HttpError } from "../http/kafka-error.ts";
+import { type ErrorReason, HttpError, reasonHeader } from "../http/kafka-error.ts";
 
 /** The syntax of a bearer token (RFC 6750). */
 const BEARER = /^Bearer +([A-Za-z0-9._~+/-]+=*) *$/i;
@@ -15,8 +15,9 @@ export function isBearerText(text: string): boolean {
 const FORM = "Expected: Authorization: Bearer kr_<id>_<secret>.";
 
 /** A 401 response with the challenge `Bearer`. */
-export function unauthenticated(message: string): HttpError {
-  return new HttpError(401, 40101, message, { "WWW-Authenticate": "Bearer" });
+export function unauthenticated(message: string, reason?: ErrorReason): HttpError {
+  const headers = { "WWW-Authenticate": "Bearer", ...(reason && reasonHeader(reason)) };
+  return new HttpError(401, 40101, message, headers);
 }
 
 /** Returns the bearer token of a request, null without an Authorization header. Throws 401 for a malformed header. */
@@ -66,7 +67,10 @@ export async function credentialsOf(headers: Headers): Promise<Credentials | nul
   if (text === null) return null;
   const token = parseToken(text);
   if (token === null) {
-    throw unauthenticated(`The bearer token is not an access token. ${FORM}`);
+    throw unauthenticated(
+      `The bearer token is not an access token. ${FORM}`,
+      "not-an-access-token",
+    );
   }
   return { tokenId: token.tokenId, secretHash: await secretHash(token.secret) };
 }

@@ -25,23 +25,18 @@ export async function isBootstrapToken(text: string, access: Access): Promise<bo
  * has none that is usable.
  */
 export function bootstrapTokenError(access: Access): HttpError {
+  return unauthenticated(bootstrapTokenProblem(access), "bootstrap-token-required");
+}
+
+function bootstrapTokenProblem(access: Access): string {
   const put = `npx wrangler secret put BOOTSTRAP_TOKEN (at least ${MIN_BOOTSTRAP_TOKEN_LENGTH} characters)`;
-  if (access.bootstrapToken === null) {
-    return unauthenticated(
-      `The secret BOOTSTRAP_TOKEN is not set; it is required to create the cluster. Set it: ${put}.`,
-    );
-  }
-  if (usableToken(access) === null) {
-    return unauthenticated(`The secret BOOTSTRAP_TOKEN is too short. Set a longer one: ${put}.`);
-  }
-  if (!isBearerText(access.bootstrapToken)) {
-    return unauthenticated(
-      `The secret BOOTSTRAP_TOKEN has characters that are invalid in a bearer token. Set one of letters and digits: ${put}.`,
-    );
-  }
-  return unauthenticated(
-    "The bootstrap token is required to create the cluster. Expected: Authorization: Bearer <the secret BOOTSTRAP_TOKEN of this deployment>.",
-  );
+  if (access.bootstrapToken === null)
+    return `The secret BOOTSTRAP_TOKEN is not set; it is required to create the cluster. Set it: ${put}.`;
+  if (usableToken(access) === null)
+    return `The secret BOOTSTRAP_TOKEN is too short. Set a longer one: ${put}.`;
+  if (!isBearerText(access.bootstrapToken))
+    return `The secret BOOTSTRAP_TOKEN has characters that are invalid in a bearer token. Set one of letters and digits: ${put}.`;
+  return "The bootstrap token is required to create the cluster. Expected: Authorization: Bearer <the secret BOOTSTRAP_TOKEN of this deployment>.";
 }
 
 /** Derives the first access token of a cluster, and its record for the controllers. */

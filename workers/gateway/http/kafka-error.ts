@@ -39,6 +39,16 @@ export class HttpError extends Error {
   }
 }
 
+/** A 403 response in Kafka's words, which do not name the missing permission. */
+export class KafkaDenial extends HttpError {}
+
+/** The header that tells apart errors with the same error code, so that clients need not read the message. */
+export function reasonHeader(reason: ErrorReason): Readonly<Record<string, string>> {
+  return { "Quorate-Error-Reason": reason };
+}
+
+export type ErrorReason = "unknown-topic" | "not-an-access-token" | "bootstrap-token-required";
+
 /** The JSON body of an error response. */
 export function errorBody({ errorCode, message }: HttpError) {
   return { error_code: errorCode, message };
@@ -115,8 +125,17 @@ export function errorFacts(name: ErrorName, message: string | null) {
   return { status, errorCode, message: text || describe(name) };
 }
 
-/** The error response for a Kafka error. */
+/** The error response for a Kafka error with Kafka's message, or without one. */
 export function kafkaError(name: ErrorName, message: string | null): HttpError {
+  const { status, errorCode, message: text } = errorFacts(name, message);
+  if (name.endsWith("_AUTHORIZATION_FAILED")) return new KafkaDenial(status, errorCode, text);
+  const isUnknownTopic = MAPPINGS[name] === NOT_FOUND;
+  const headers = isUnknownTopic ? reasonHeader("unknown-topic") : retryAfter(status);
+  return new HttpError(status, errorCode, text, headers);
+}
+
+/** The error response for a Kafka error with a message of Quorate, which neither the gateway nor a command rewords. */
+export function explainedError(name: ErrorName, message: string): HttpError {
   const { status, errorCode, message: text } = errorFacts(name, message);
   return new HttpError(status, errorCode, text, retryAfter(status));
 }

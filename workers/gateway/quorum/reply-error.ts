@@ -2,7 +2,13 @@
 
 import type { ApiReply } from "../../../src/controller/api/api.ts";
 import { unauthenticated } from "../auth/bearer.ts";
-import { badRequest, HttpError, kafkaError, unavailable } from "../http/kafka-error.ts";
+import {
+  badRequest,
+  explainedError,
+  HttpError,
+  kafkaError,
+  unavailable,
+} from "../http/kafka-error.ts";
 import type { LeaderOutcome } from "./leader-client.ts";
 
 export class NotFormattedError extends HttpError {
@@ -47,7 +53,8 @@ function outcomeUnknown(): HttpError {
 export function replyError(reply: ApiReply): HttpError | null {
   switch (reply.kind) {
     case "refused":
-      return kafkaError(reply.error, reply.message);
+      if (!reply.message) return kafkaError(reply.error, null);
+      return explainedError(reply.error, reply.message);
     case "unauthenticated":
       return unauthenticated(reply.message);
     case "throttled":

@@ -177,6 +177,7 @@ const create = route({
     const isRevoked = token !== null && hadLeader && !(await quorumClient.isValidToken(token));
     if (isRevoked && wasComplete)
       throw conflict(`A cluster already exists: ${document.clusterId}. Nothing was changed.`);
+    quorumClient.request.isReplayed = wasComplete;
     const links = new Links(context, document.clusterId);
     const voters = document.controllers.map(({ id, directoryId, host, port }) => ({
       controller_id: id,

@@ -2,7 +2,7 @@
 
 import type { DescribedPartition } from "../../../src/controller/api/read-result.ts";
 import { partitionRangeText } from "../../../src/state/model/topic-name.ts";
-import { kafkaError, notFound } from "../http/kafka-error.ts";
+import { explainedError, kafkaError, notFound } from "../http/kafka-error.ts";
 import {
   brokerId,
   consistencyQuery,
@@ -46,7 +46,7 @@ async function readPartition(
   if (found === null) throw kafkaError("UNKNOWN_TOPIC_OR_PARTITION", null);
   if (partition === undefined) {
     const message = `Partition ${index} of topic ${topic} does not exist. ${partitionRangeText(found.partitionCount)}`;
-    throw kafkaError("UNKNOWN_TOPIC_OR_PARTITION", message);
+    throw explainedError("UNKNOWN_TOPIC_OR_PARTITION", message);
   }
   return { topic, index, partition };
 }

@@ -1,8 +1,10 @@
 /** Routes that list, describe, create and delete topics, and that add partitions. */
 
 import * as v from "valibot";
+import { ErrorCode } from "../../../src/base/error-code.ts";
 import { ZERO_UUID } from "../../../src/base/uuid.ts";
 import type { ReadResult } from "../../../src/controller/api/read-result.ts";
+import { unknownName } from "../../../src/state/configs/config-key.ts";
 import { suggestion } from "../../../src/state/configs/similar-names.ts";
 import { TOPIC_CONFIGS } from "../../../src/state/configs/topic-config.ts";
 import { HttpError, kafkaError, requireNoError, unavailable } from "../http/kafka-error.ts";
@@ -133,13 +135,18 @@ function taggedTopic(
 }
 
 /** Adds similar names to Kafka's message about an unknown config. */
-function withSuggestion(message: string | null): string | null {
-  const [, unknown] = /^Unknown topic config name: (.+)$/.exec(message ?? "") ?? [];
-  if (unknown === undefined) return message;
-  // A config that needs a newer metadata.version is unknown too.
-  const known = TOPIC_CONFIGS.map(({ name }) => name).filter((name) => name !== unknown);
-  const hint = suggestion(unknown, known);
-  return hint === "" ? message : `${message}.${hint}`;
+function withSuggestion(
+  { errorCode, errorMessage }: { errorCode: number; errorMessage: string | null },
+  configs: readonly { readonly name: string }[],
+): string | null {
+  if (errorCode !== ErrorCode.INVALID_CONFIG) return errorMessage;
+  const unknown = unknownName(
+    TOPIC_CONFIGS,
+    configs.map(({ name }) => name),
+  );
+  const known = TOPIC_CONFIGS.map(({ name }) => name);
+  const hint = unknown === null ? "" : suggestion(unknown, known);
+  return hint === "" ? errorMessage : `${errorMessage}.${hint}`;
 }
 
 const create = route({
@@ -215,7 +222,7 @@ const create = route({
     const { topics } = await call.quorumClient.write("createTopics", request, options);
     const [created] = topics;
     if (created === undefined) throw new Error("Cannot read the response: it has no topic");
-    requireNoError(created.errorCode, withSuggestion(created.errorMessage));
+    requireNoError(created.errorCode, withSuggestion(created, body.configs));
     const topic = topicJson(links, {
       name: created.name,
       topicId: created.topicId === ZERO_UUID ? null : created.topicId,

@@ -56,7 +56,8 @@ test.each([
 ])("the Authorization header %j gets 401 with the expected form", async (header, message) => {
   const error = await problemOf(header);
   expect([error.status, error.errorCode]).toEqual([401, 40101]);
-  expect(error.headers).toEqual({ "WWW-Authenticate": "Bearer" });
+  const reason = message.includes("not an access token") ? "not-an-access-token" : undefined;
+  expect(error.headers).toEqual({ "WWW-Authenticate": "Bearer", "Quorate-Error-Reason": reason });
   expect(error.message).toContain(message);
   expect(error.message).toContain("Expected: Authorization: Bearer kr_<id>_<secret>.");
   expect(error.message).not.toContain(SECRET);

@@ -21,14 +21,14 @@ interface Created {
   readonly body: Readonly<Record<string, unknown>>;
 }
 
-async function create(
+function sendCreation(
   gateway: LiveGateway,
   bearer: string | null,
   extra: object = {},
   headers: Readonly<Record<string, string>> = {},
-): Promise<Created> {
+): Promise<Response> {
   const { controllers } = gateway.cluster.document;
-  const response = await gateway.raw("/kafka/v3/clusters", {
+  return gateway.raw("/kafka/v3/clusters", {
     method: "POST",
     headers: {
       "Content-Type": "application/json",
@@ -40,6 +40,10 @@ async function create(
       ...extra,
     }),
   });
+}
+
+async function create(...request: Parameters<typeof sendCreation>): Promise<Created> {
+  const response = await sendCreation(...request);
   return { status: response.status, body: (await response.json()) as Created["body"] };
 }
 
@@ -57,6 +61,24 @@ test("creating the cluster with the bootstrap token returns the administrator's 
   const who = await caller(gateway, body.cluster_id, body.access_token);
   expect(who).toMatchObject({ status: 200, body: { principal: "User:admin" } });
   expect(await create(gateway, BOOTSTRAP_TOKEN)).toEqual({ status, body });
+});
+
+test("only the response to a repeated creation has the header Idempotency-Replayed", async () => {
+  const gateway = unformatted();
+  const send = async () =>
+    (await sendCreation(gateway, BOOTSTRAP_TOKEN)).headers.get("Idempotency-Replayed");
+  expect([await send(), await send()]).toEqual([null, "true"]);
+});
+
+test("a 401 response says in a header which kind of token is needed", async () => {
+  const gateway = unformatted();
+  const reasonOf = ({ status, headers }: Response) => [status, headers.get("Quorate-Error-Reason")];
+  expect(reasonOf(await sendCreation(gateway, null))).toEqual([401, "bootstrap-token-required"]);
+  const { body } = await create(gateway, BOOTSTRAP_TOKEN);
+  const path = `/kafka/v3/clusters/${body.cluster_id}/topics`;
+  const headers = { Authorization: `Bearer ${BOOTSTRAP_TOKEN}` };
+  expect(reasonOf(await gateway.raw(path, { headers }))).toEqual([401, "not-an-access-token"]);
+  expect(reasonOf(await gateway.raw(path, {}))).toEqual([401, null]);
 });
 
 test("a different create request for an existing cluster returns no access token", async () => {

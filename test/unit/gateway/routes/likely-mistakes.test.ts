@@ -80,6 +80,14 @@ test.each([
   });
 });
 
+test("commands replace Kafka's message about an unknown topic by advice", async () => {
+  for (const call of [() => client.topics.get("typo"), () => client.topics.delete("typo")]) {
+    expect(await call().then(() => "", explain)).toMatch(
+      /^Unknown topic or partition\. See `quorate topic list`\. \(request/,
+    );
+  }
+});
+
 test("the error for an unknown partition names the partitions of the topic", async () => {
   const assignments = [{ topic_name: "greetings", partition_id: 7, replicas: [11] }];
   for (const call of [

@@ -1,8 +1,9 @@
 /** Routes that list and alter the quotas of users, client ids and IP addresses. */
 
 import * as v from "valibot";
-import { ErrorCode, errorName } from "../../../../src/base/error-code.ts";
-import { HttpError, kafkaError } from "../../http/kafka-error.ts";
+import { ErrorCode } from "../../../../src/base/error-code.ts";
+import { allowedQuotas } from "../../../../src/state/quotas/decide-alter-client-quotas.ts";
+import { requireNoError } from "../../http/kafka-error.ts";
 import { CLUSTER } from "../../routing/cluster-path.ts";
 import { areDistinct, boolean, fields, listOf, text } from "../../routing/input.ts";
 import { consistencyQuery, pageOf, pageQuery } from "../../routing/parameters.ts";
@@ -94,19 +95,18 @@ const alter = route({
     const { entries } = await call.quorumClient.write("alterClientQuotas", request, options);
     const [altered] = entries;
     if (altered === undefined) throw new Error("Cannot read the response: it has no entity");
-    if (altered.errorCode !== ErrorCode.NONE) {
-      throw quotaError(altered.errorCode, altered.errorMessage);
-    }
+    const { errorCode, errorMessage } = altered;
+    const allowed = allowedQuotas({ isIp: given.ip !== undefined });
+    const hasUnknownName = ops.some(({ key, remove }) => !remove && !allowed.has(key));
+    const needsNames = errorCode === ErrorCode.INVALID_REQUEST && hasUnknownName;
+    requireNoError(errorCode, needsNames ? withAllowedNames(errorMessage ?? "") : errorMessage);
     return call.nothing();
   },
 });
 
-function quotaError(errorCode: number, message: string | null): HttpError {
-  const error = kafkaError(errorName(errorCode), message);
-  if (!error.message.startsWith("Invalid configuration key")) return error;
-  const allowed =
-    "Allowed: producer_byte_rate, consumer_byte_rate, request_percentage, controller_mutation_rate; for an ip entity connection_creation_rate.";
-  return new HttpError(error.status, error.errorCode, `${error.message}. ${allowed}`);
+function withAllowedNames(message: string): string {
+  const names = (isIp: boolean): string => [...allowedQuotas({ isIp }).keys()].join(", ");
+  return `${message.replace(/\.$/, "")}. Allowed: ${names(false)}; for an ip entity ${names(true)}.`;
 }
 
 export const quotaRoutes: readonly Route[] = [list, alter];
