@@ -2,6 +2,7 @@
 // file reads.
 
 import { assert } from "../../src/base/assert.ts";
+import type { Damage } from "../../src/base/damage-error.ts";
 import type { FormatDocument } from "../../src/controller/api/format-document.ts";
 import type { Salvaged } from "../../src/controller/node-event.ts";
 import type { ControllerProcess } from "./controller-rpc.ts";
@@ -41,8 +42,8 @@ export interface LocalStorage {
   readonly lost: Readonly<Record<number, string>>;
   /** See `NodeOptions.salvaged`. */
   readonly salvaged: Readonly<Record<number, Salvaged>>;
-  /** Why a database was just copied into quarantine. */
-  readonly quarantined: Readonly<Record<number, string>>;
+  /** The damage for which a database was just copied into quarantine. */
+  readonly quarantined: Readonly<Record<number, Omit<Damage, "part">>>;
   /** `NodeOptions.isStorageComplete`, for the first start of the controller in this process. */
   readonly isComplete: boolean;
 }

@@ -8,8 +8,8 @@ import { hostOf, localStorageOf } from "../bindings/host.ts";
 
 /** The damage for which the host has copied the database before it started this process; undefined without one. */
 export function quarantinedDamage(env: Env, controllerId: number): Damage | undefined {
-  const detail = localStorageOf(env)?.quarantined[controllerId];
-  return detail === undefined ? undefined : { part: "committed-records", detail };
+  const loss = localStorageOf(env)?.quarantined[controllerId];
+  return loss && { part: "committed-records", ...loss };
 }
 
 /** Whether the repair of `damage` has to wait for the host. */
@@ -20,10 +20,9 @@ export function needsQuarantine(env: Env, controllerId: number, damage: Damage):
   if (host.kind === "machine" && host.document?.isFollower) return false;
   // While no intact leader is available, the voter opens its log again, and finds the same loss.
   const copied = quarantinedDamage(env, controllerId);
-  return copied === undefined || lostOffsets(copied) !== lostOffsets(damage);
+  return copied === undefined || !isSameLoss(copied, damage);
 }
 
-/** The part of the detail that names neither the leader nor the folder of the copy. */
-function lostOffsets({ detail }: Damage): string {
-  return /committed offsets [^;]+/.exec(detail)?.[0] ?? detail;
+function isSameLoss({ lostOffsets: a }: Damage, { lostOffsets: b }: Damage): boolean {
+  return a !== undefined && a.firstOffset === b?.firstOffset && a.endOffset === b.endOffset;
 }
