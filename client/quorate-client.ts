@@ -9,7 +9,6 @@ import { BackupsArea } from "./areas/backups.ts";
 import { BrokerConfigsArea, ClusterConfigsArea } from "./areas/broker-configs.ts";
 import { BrokersArea } from "./areas/brokers.ts";
 import { ClusterArea } from "./areas/cluster.ts";
-import { DelegationTokensArea } from "./areas/delegation-tokens.ts";
 import { GatewayArea } from "./areas/gateway.ts";
 import { ClientMetricsConfigsArea, GroupConfigsArea } from "./areas/group-configs.ts";
 import { HistoryArea } from "./areas/history.ts";
@@ -96,7 +95,6 @@ export class QuorateClient {
   readonly groupConfigs: GroupConfigsArea;
   readonly clientMetricsConfigs: ClientMetricsConfigsArea;
   readonly accessTokens: AccessTokensArea;
-  readonly delegationTokens: DelegationTokensArea;
   readonly acls: AclsArea;
   readonly scramUsers: ScramUsersArea;
   readonly quotas: QuotasArea;
@@ -140,7 +138,6 @@ export class QuorateClient {
     this.groupConfigs = new GroupConfigsArea(calls);
     this.clientMetricsConfigs = new ClientMetricsConfigsArea(calls);
     this.accessTokens = new AccessTokensArea(calls);
-    this.delegationTokens = new DelegationTokensArea(calls);
     this.acls = new AclsArea(calls);
     this.scramUsers = new ScramUsersArea(calls);
     this.quotas = new QuotasArea(calls);

@@ -108,12 +108,6 @@ export interface Responses {
   revokeAccessToken: null;
   rotateAccessToken: types.KafkaAccessTokenShown;
   getCaller: types.KafkaCaller;
-  listDelegationTokens: types.KafkaDelegationTokenList;
-  createDelegationToken: types.KafkaDelegationToken;
-  getDelegationToken: types.KafkaDelegationToken;
-  removeDelegationToken: null;
-  renewDelegationToken: types.KafkaDelegationTokenExpiration;
-  expireDelegationToken: types.KafkaDelegationTokenExpiration;
   searchAcls: types.KafkaAclList;
   createAcl: null;
   deleteAcls: types.KafkaAclsDeleted;
@@ -542,34 +536,6 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, Endpoint>> = {
     path: "/kafka/v3/clusters/{cluster_id}/access-tokens/{token_id}/rotation",
   },
   getCaller: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/caller" },
-  listDelegationTokens: {
-    method: "GET",
-    path: "/kafka/v3/clusters/{cluster_id}/delegation-tokens",
-  },
-  createDelegationToken: {
-    method: "POST",
-    path: "/kafka/v3/clusters/{cluster_id}/delegation-tokens",
-    takesKey: true,
-  },
-  getDelegationToken: {
-    method: "GET",
-    path: "/kafka/v3/clusters/{cluster_id}/delegation-tokens/{token_id}",
-  },
-  removeDelegationToken: {
-    method: "DELETE",
-    path: "/kafka/v3/clusters/{cluster_id}/delegation-tokens/{token_id}",
-    takesKey: true,
-  },
-  renewDelegationToken: {
-    method: "POST",
-    path: "/kafka/v3/clusters/{cluster_id}/delegation-tokens/{token_id}/renewal",
-    takesKey: true,
-  },
-  expireDelegationToken: {
-    method: "POST",
-    path: "/kafka/v3/clusters/{cluster_id}/delegation-tokens/{token_id}/expiration",
-    takesKey: true,
-  },
   searchAcls: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/acls", takesOffset: true },
   createAcl: { method: "POST", path: "/kafka/v3/clusters/{cluster_id}/acls", takesKey: true },
   deleteAcls: { method: "DELETE", path: "/kafka/v3/clusters/{cluster_id}/acls", takesKey: true },

@@ -1040,40 +1040,6 @@ export interface KafkaClientQuotaList {
   }[];
 }
 
-export interface KafkaDelegationToken {
-  readonly kind: "KafkaDelegationToken";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
-  readonly cluster_id: string;
-  readonly token_id: string;
-  readonly owner_principal: string;
-  readonly requester_principal: string;
-  readonly renewers: readonly string[];
-  readonly issue_timestamp_ms: number;
-  /** The time at which the token expires unless it is renewed. */
-  readonly expiration_timestamp_ms: number;
-  /** The latest time until which the token can be renewed. */
-  readonly max_timestamp_ms: number;
-  /**
-   * The secret of the token in base64: the password for SASL/SCRAM authentication with a
-   * broker. The user name is the token_id.
-   */
-  readonly hmac: string;
-}
-
-export interface KafkaDelegationTokenList {
-  readonly kind: "KafkaDelegationTokenList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
-  readonly data: readonly KafkaDelegationToken[];
-}
-
-export interface KafkaDelegationTokenExpiration {
-  readonly kind: "KafkaDelegationTokenExpiration";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
-  readonly cluster_id: string;
-  readonly token_id: string;
-  readonly expiration_timestamp_ms: number;
-}
-
 export interface KafkaAccessToken {
   readonly kind: "KafkaAccessToken";
   readonly metadata: { readonly self: string; readonly resource_name: string };
@@ -1908,43 +1874,6 @@ export interface RotateAccessTokenRequest {
    * later use revokes the token. Default: 0.
    */
   readonly overlap_seconds?: number | undefined;
-}
-
-/**
- * The request body of createDelegationToken ("Create a delegation token"). No permission is
- * needed for the caller's own token.
- */
-export interface CreateDelegationTokenRequest {
-  /** The owner of the token. Default: the caller. */
-  readonly owner_principal?: string | undefined;
-  /** The principals that can renew and expire the token, besides its owner. */
-  readonly renewers?: readonly string[] | undefined;
-  /**
-   * The maximum lifetime in ms, renewals included. Default and limit:
-   * delegation.token.max.lifetime.ms.
-   */
-  readonly max_lifetime_ms?: number | undefined;
-}
-
-/**
- * The request body of renewDelegationToken ("Renew a delegation token"). Allowed for the
- * owner and the renewers of the token.
- */
-export interface RenewDelegationTokenRequest {
-  /**
-   * The ms from now until the token expires. Default and limit:
-   * delegation.token.expiry.time.ms.
-   */
-  readonly period_ms?: number | undefined;
-}
-
-/**
- * The request body of expireDelegationToken ("Set the expiration time of a delegation
- * token"). Allowed for the owner and the renewers of the token.
- */
-export interface ExpireDelegationTokenRequest {
-  /** The ms from now until the token expires, max_timestamp_ms at the latest. */
-  readonly period_ms: number;
 }
 
 /** The request body of createAcl ("Create an ACL"). */

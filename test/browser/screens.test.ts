@@ -312,7 +312,7 @@ test("the gateway accepts the example of every operation that needs no secret or
     const { method, operationId } = operation;
     if (
       method === "DELETE" ||
-      /token_id|snapshot_name|delegation-tokens|heartbeats|:unregister|:delete/.test(operation.path)
+      /token_id|snapshot_name|heartbeats|:unregister|:delete/.test(operation.path)
     )
       continue;
     const { path, body } = exampleOf(operation, known);

@@ -4,6 +4,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { QuorateClient } from "../../client/quorate-client.ts";
+import { KafkaClient } from "../../host/local/demo/kafka-client.ts";
 import { STANDARD_AUTHORIZER } from "../../src/controller/config/controller-config.ts";
 import { propertiesText } from "../../src/state/java/java-properties.ts";
 import { startControllers } from "../harness/controllers.ts";
@@ -27,6 +28,17 @@ function scramLogin(username: string) {
     "sasl.mechanism.controller.protocol": "SCRAM-SHA-512",
     [SCRAM_JAAS]: jaas("SCRAM", { username, password: `${username}-secret` }),
   };
+}
+
+/** For User:admin, at the active controller with this address. */
+async function createDelegationToken(address: string) {
+  const connection = await KafkaClient.open(Number(address.split(":").at(-1)));
+  onTestFinished(() => connection.close());
+  await connection.call("saslHandshake", { mechanism: "PLAIN" });
+  await connection.call("saslAuthenticate", { authBytes: Buffer.from("\0admin\0admin-secret") });
+  const created = await connection.call("createDelegationToken", {});
+  expect(created).toMatchObject({ errorCode: 0, principalName: "admin" });
+  return created;
 }
 
 test("a broker joins with SCRAM and short sessions, and tools log in with PLAIN and with both kinds of tokens", async () => {
@@ -98,9 +110,8 @@ test("a broker joins with SCRAM and short sessions, and tools log in with PLAIN 
 
   const client = new QuorateClient({ url: controllers[0].baseUrl });
   const { value: access } = await client.accessTokens.create({ principal: "User:admin" });
-  const { value: delegation } = await client.delegationTokens.create({
-    owner_principal: "User:admin",
-  });
+  const { leader_id: leaderId } = (await client.quorum.get()).value;
+  const delegation = await createDelegationToken(bootstrap.split(",")[leaderId - 1] ?? "");
   expect(
     await run("TopicCommand", [
       "--bootstrap-server",
@@ -118,8 +129,8 @@ test("a broker joins with SCRAM and short sessions, and tools log in with PLAIN 
   ).toContain(clusterId);
   expect(
     await describeQuorum("SCRAM-SHA-256", {
-      username: delegation.token_id,
-      password: delegation.hmac ?? "",
+      username: delegation.tokenId,
+      password: Buffer.from(delegation.hmac).toString("base64"),
       tokenauth: "true",
     }),
   ).toContain(clusterId);

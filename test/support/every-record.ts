@@ -45,6 +45,11 @@ export function idOf(brokerId: number, n: 1 | 2 | 3): string {
   return Buffer.alloc(16, 10 * brokerId + n).toString("base64url");
 }
 
+/** `client` is a connection to the active controller. Throws when the request is refused. */
+export function createTokenForAlice(client: KafkaClient): Promise<Chosen["token"]> {
+  return new Requests(client).forwardForAlice("createDelegationToken", {}, 2);
+}
+
 /** `client` is a connection to the active controller. Throws when a request is refused. */
 export async function writeEveryRecord(client: KafkaClient, clusterId: string): Promise<Chosen> {
   const quorum = new Requests(client);

@@ -27,7 +27,6 @@ import { reassignmentRoutes } from "./routes/reassignments.ts";
 import { restartRoutes } from "./routes/restarts.ts";
 import { accessTokenRoutes } from "./routes/security/access-tokens.ts";
 import { aclRoutes } from "./routes/security/acls.ts";
-import { delegationTokenRoutes } from "./routes/security/delegation-tokens.ts";
 import { quotaRoutes } from "./routes/security/quotas.ts";
 import { scramRoutes } from "./routes/security/scram-users.ts";
 import { topicConfigRoutes } from "./routes/topic-configs.ts";
@@ -57,7 +56,6 @@ export const CLUSTER_ROUTES: readonly Route[] = [
   ...operationRoutes,
   ...brokerRemovalRoutes,
   ...accessTokenRoutes,
-  ...delegationTokenRoutes,
   ...aclRoutes,
   ...scramRoutes,
   ...quotaRoutes,

@@ -54,7 +54,7 @@ const identity = v.object({
   host: text,
   credentials: orNull(credentials),
 });
-/** The gateway's own calls have no sender, all permissions and no audit line. They cannot change metadata or read delegation tokens. */
+/** The gateway's own calls have no sender, all permissions and no audit line. They cannot change metadata. */
 const sender = orNull(identity);
 const page = v.object({ after: orNull(v.string()), limit: integer(1, MAX_ITEMS) });
 const resource = v.object({
@@ -70,7 +70,6 @@ const writeApi = keyOf<WriteApi>({
   ...{ createTopics: 0, deleteTopics: 0, createPartitions: 0, incrementalAlterConfigs: 0 },
   ...{ createAcls: 0, deleteAcls: 0, alterPartitionReassignments: 0, electLeaders: 0 },
   ...{ updateFeatures: 0, alterClientQuotas: 0, alterUserScramCredentials: 0 },
-  ...{ createDelegationToken: 0, renewDelegationToken: 0, expireDelegationToken: 0 },
   ...{ brokerRegistration: 0, brokerHeartbeat: 0, unregisterBroker: 0, unregisterController: 0 },
   ...{ addRaftVoter: 0, removeRaftVoter: 0 },
 });
@@ -86,7 +85,7 @@ const read = v.variant("what", [
   what(["all-broker-configs"], { page }),
   what(["all-topic-configs", "quotas", "scram-credentials", "access-tokens"], { page }),
   what(["image", "elections", "voter-sets"], { page }),
-  what(["access-token", "delegation-token"], { tokenId: text }),
+  what(["access-token"], { tokenId: text }),
   what(["counts"], { after: orNull(v.string()) }),
   what(["absent-brokers"], {}),
   what(["min-isr-counts"], { from: orNull(text) }),
@@ -116,7 +115,6 @@ const read = v.variant("what", [
   what(["reassignments"], { topic: orNull(text), page }),
   what(["plan"], { goal: v.variant("kind", planGoals), page }),
   what(["operation"], {}),
-  what(["delegation-tokens"], { owner: orNull(text), page }),
   what(["acls"], {
     filter: v.object({
       ...{ resourceType: int8, patternType: int8, operation: int8, permissionType: int8 },
@@ -148,7 +146,6 @@ const write = kind("write", {
   sender: identity,
   api: writeApi,
   body: v.unknown(),
-  delegationTokenId: v.optional(text),
   precondition: v.optional(
     v.object({
       resource: v.variant("kind", [kind("topic", { name: text }), kind("configs", { resource })]),
@@ -299,16 +296,9 @@ function checkedBody(name: WriteApi, body: unknown): object {
   return checked;
 }
 
-/** These reads reveal the HMAC of a delegation token. */
-const SECRET_READS = ["delegation-token", "delegation-tokens"];
-
 /** Its parser can throw errors other than a ValiError. */
 export const API_REQUEST = v.pipe(
   request,
-  v.check(
-    (one) => one.kind !== "read" || one.sender !== null || !SECRET_READS.includes(one.read.what),
-    "A read of delegation tokens needs a sender",
-  ),
   v.transform(
     (one) =>
       (one.kind === "write" ? { ...one, body: checkedBody(one.api, one.body) } : one) as ApiRequest,

@@ -44,9 +44,6 @@ export type WriteApi =
   | "updateFeatures"
   | "alterClientQuotas"
   | "alterUserScramCredentials"
-  | "createDelegationToken"
-  | "renewDelegationToken"
-  | "expireDelegationToken"
   | "brokerRegistration"
   | "brokerHeartbeat"
   | "unregisterBroker"
@@ -179,14 +176,6 @@ export type MetadataRead =
   | { readonly what: "scram-credentials"; readonly page: Page }
   | { readonly what: "access-tokens"; readonly page: Page }
   | { readonly what: "access-token"; readonly tokenId: string }
-  | {
-      /** Only the tokens that the caller may see, with their HMACs. */
-      readonly what: "delegation-tokens";
-      /** Null for the tokens of all owners. */
-      readonly owner: string | null;
-      readonly page: Page;
-    }
-  | { readonly what: "delegation-token"; readonly tokenId: string }
   | { readonly what: "image"; readonly page: Page }
   | { readonly what: "quorum" };
 
@@ -243,8 +232,6 @@ export type ApiRequest =
       readonly sender: RequestIdentity | null;
       readonly api: WriteApi;
       readonly body: unknown;
-      /** The delegation token to renew or expire. The controller adds its HMAC to the body. */
-      readonly delegationTokenId?: string;
       readonly precondition?: Precondition;
       readonly idempotency?: Idempotency;
     }

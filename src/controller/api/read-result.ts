@@ -118,11 +118,6 @@ export interface ListedDelegationToken
   readonly expirationTimestampMs: number;
 }
 
-/** A delegation token with its HMAC, which authenticates a client as its owner. */
-export interface DelegationTokenFacts extends ListedDelegationToken {
-  readonly hmac: Uint8Array;
-}
-
 /** A config. Its value is null when it is a secret. */
 export interface ImageSetting extends Omit<ConfigSetting, "value"> {
   readonly value: string | null;
@@ -305,18 +300,6 @@ export type ReadResult =
       /** In name order. */
       readonly names: readonly string[];
     } & NextPage)
-  | ({
-      readonly what: "delegation-tokens";
-      /** True when delegation tokens are disabled. */
-      readonly disabled: boolean;
-      readonly tokens: readonly DelegationTokenFacts[];
-    } & VisiblePage)
-  | {
-      readonly what: "delegation-token";
-      readonly disabled: boolean;
-      /** Null when the token does not exist or the caller may not see it. */
-      readonly token: DelegationTokenFacts | null;
-    }
   | ({ readonly what: "image"; readonly items: readonly ImageItem[] } & NextPage)
   | { readonly what: "quorum"; readonly quorum: QuorumDescription };
 

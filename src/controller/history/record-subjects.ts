@@ -9,7 +9,7 @@ import {
 } from "../../state/model/metadata-view.ts";
 import { pageOf } from "../../state/table/rows/partition-page.ts";
 import { RowKeys } from "../../state/table/rows/row-key.ts";
-import { listedToken } from "../reads/delegation-tokens.ts";
+import { listedToken } from "../reads/read-image.ts";
 import { credentialFacts } from "../reads/read-lists.ts";
 import {
   brokerSubject,

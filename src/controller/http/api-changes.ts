@@ -10,7 +10,6 @@ import type { HandlerParts } from "../kafka/handlers/handler.ts";
 import { KafkaApiRequest } from "../kafka/kafka-api-request.ts";
 import { isTooLarge } from "../kafka/request-size.ts";
 import { replyToGateway } from "../quorum/responder.ts";
-import { withTokenHmac } from "../reads/delegation-tokens.ts";
 import type { Turn } from "../requests/request.ts";
 import { activeOf, gatewayResponder } from "./gateway-change.ts";
 import { replayStoredResponse } from "./idempotent-changes.ts";
@@ -18,7 +17,7 @@ import { checkPrecondition } from "./precondition.ts";
 
 type Write = Extract<ApiRequest, { kind: "write" }>;
 
-/** Uses the newest version of its API. Adds what only HTTP has: idempotency keys, `If-Match`, and delegation tokens named by id. */
+/** Uses the newest version of its API. Adds what only HTTP has: idempotency keys and `If-Match`. */
 export class WriteRequest extends KafkaApiRequest {
   readonly #write: Write;
 
@@ -45,10 +44,8 @@ export class WriteRequest extends KafkaApiRequest {
   }
 
   override load(caller: Caller): Steps<void> | undefined {
-    const { tokenHmacs } = this.parts.settings;
-    const body = withTokenHmac(this.parts.metadata.view(), this.#write, { tokenHmacs, caller });
-    this.body = normalized(APIS[this.#write.api].request, body);
-    return this.#write.delegationTokenId === undefined ? super.load(caller) : undefined;
+    this.body = normalized(APIS[this.#write.api].request, this.#write.body);
+    return super.load(caller);
   }
 
   override decide(turn: Turn): Steps<void> | undefined {
@@ -68,10 +65,6 @@ export class WriteRequest extends KafkaApiRequest {
     if (precondition !== undefined && !checkPrecondition(active, precondition, turn))
       return undefined;
     return super.decide(turn, responseRecords);
-  }
-
-  protected override delegationTokenId(caller: Caller): string | undefined {
-    return this.#write.delegationTokenId ?? super.delegationTokenId(caller);
   }
 }
 

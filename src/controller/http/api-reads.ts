@@ -293,7 +293,6 @@ export class ApiReads {
             leaderId: replica.leaderId,
             kraftVersion: replica.kraftVersion,
             authorizerEnabled: settings.config.authorizerEnabled,
-            tokenHmacs: settings.tokenHmacs,
             nowMs,
             timeMs: this.#parts.clock.timeMs(nowMs),
             caller,

@@ -8,7 +8,6 @@ import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import { APIS, type Api, type RequestOf } from "../../protocol/apis.ts";
 import { decode, encode, withDefaults } from "../../protocol/codec.ts";
 import { requiredPermission } from "../../state/configs/config-resources.ts";
-import { mayCreateToken } from "../../state/credentials/decide-create-delegation-token.ts";
 import {
   hasExpiredResponse,
   removeExpiredResponsesRecord,
@@ -24,7 +23,6 @@ import { callerTopicPermissions } from "../authorization/caller-topic-permission
 import type { ControllerConfig } from "../config/controller-config.ts";
 import type { ApachePeers } from "../quorum/apache-peers.ts";
 import { replyToGateway } from "../quorum/responder.ts";
-import { withHmac, withoutHmac } from "../reads/delegation-tokens.ts";
 import type { Turn } from "../requests/request.ts";
 
 /** A change with an idempotency key, after the check of the permission for its API. */
@@ -97,7 +95,7 @@ export function replayStoredResponse(
   return ({ records, response }) => {
     if (records.length === 0 && !needsStoring(write, response)) return [];
     const removed = canRemoveExpired ? [removeExpiredResponsesRecord(nowMs)] : [];
-    const stored = storedResponseRecord(APIS[api], write, withoutHmac(api, response), timeMs);
+    const stored = storedResponseRecord(APIS[api], write, response, timeMs);
     return [...removed, stored];
   };
 }
@@ -224,7 +222,7 @@ function replay(
     responder.refuse(ErrorCode.UNSUPPORTED_VERSION, message);
     return;
   }
-  const body = withHmac(scope.settings.tokenHmacs, api, decode(schema, apiVersion, response));
+  const body = decode(schema, apiVersion, response);
   const at = { offset, epoch: epoch ?? scope.metadata.log.epochAt(offset) };
   pipeline.confirm(
     // Without `nothingWritten`: until the change is committed, its outcome is unknown.
@@ -257,12 +255,6 @@ function isAuthorized({ api, body, caller }: IdempotentWrite): boolean {
           ...requiredPermission(resource).on,
         }),
       );
-    case "createDelegationToken":
-      return mayCreateToken(body as RequestOf<typeof api>, {
-        principal: quiet.principal,
-        mayRequestTokens: quiet.mayRequestTokens,
-        authorize: quiet.authorize,
-      });
     default:
       return true;
   }

@@ -35,7 +35,7 @@ interface CachedResult {
  * can only be truncated in a later epoch.
  */
 interface ReadState extends OffsetAndEpoch {
-  readonly caller: Pick<Caller, "principal" | "host" | "kind" | "mayRequestTokens">;
+  readonly caller: Pick<Caller, "principal" | "host" | "kind">;
 }
 
 export function isCacheable({ what }: MetadataRead): boolean {
@@ -72,6 +72,6 @@ export class ResultCache {
  * Callers without an access token share results: they are the gateway itself, or clients while authentication is off, and
  * have all permissions. The length separates the principal from the host.
  */
-function callerKeyOf({ principal, host, kind, mayRequestTokens }: ReadState["caller"]): string {
-  return kind !== "token" ? "" : `${principal.length} ${principal} ${host} ${mayRequestTokens}`;
+function callerKeyOf({ principal, host, kind }: ReadState["caller"]): string {
+  return kind !== "token" ? "" : `${principal.length} ${principal} ${host}`;
 }

@@ -73,7 +73,7 @@ export class KafkaApiRequest implements Request {
 
   resources(caller: Caller | null): readonly string[] {
     if (caller === null) return [];
-    return changedResources(this.#received.api, this.body, this.delegationTokenId(caller));
+    return changedResources(this.#received.api, this.body, this.#delegationTokenId(caller));
   }
 
   authorize({ caller, responder }: Turn): boolean {
@@ -112,7 +112,7 @@ export class KafkaApiRequest implements Request {
   }
 
   /** The id of the delegation token that the request renews or expires. */
-  protected delegationTokenId(caller: Caller): string | undefined {
+  #delegationTokenId(caller: Caller): string | undefined {
     const { settings, metadata } = this.parts;
     const hmac = this.#presentedHmac(caller);
     return hmac && settings.tokenHmacs?.find(hmac, metadata.view())?.tokenId;

@@ -8,11 +8,16 @@ import {
   ConfigResource,
   type ConfigResourceType,
   type ConfigSetting,
+  type DelegationTokenState,
   type MetadataView,
 } from "../../state/model/metadata-view.ts";
 import type { Page } from "../api/api.ts";
-import type { ImageItem, ImageSetting, ReadResult } from "../api/read-result.ts";
-import { listedToken } from "./delegation-tokens.ts";
+import type {
+  ImageItem,
+  ImageSetting,
+  ListedDelegationToken,
+  ReadResult,
+} from "../api/read-result.ts";
 import {
   aclParts,
   aclPosition,
@@ -150,6 +155,14 @@ function* scramCredentials(view: MetadataView, after: string | null): Iterable<P
       position: credentialParts(credential),
     };
   }
+}
+
+export function listedToken(token: DelegationTokenState): ListedDelegationToken {
+  return {
+    ...token,
+    maxTimestampMs: Number(token.maxTimestampMs),
+    expirationTimestampMs: Number(token.expirationTimestampMs),
+  };
 }
 
 function* delegationTokens(view: MetadataView, after: string | null): Iterable<PositionedItem> {

@@ -3,7 +3,6 @@
 import { mapSteps, type Steps } from "../../base/steps.ts";
 import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import type { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
-import type { TokenHmacs } from "../../state/credentials/token-hmacs.ts";
 import { SUPPORTED_FEATURES } from "../../state/features/features.ts";
 import type { MetadataView, PartitionState } from "../../state/model/metadata-view.ts";
 import { describeOperation } from "../../state/operations/operation-status.ts";
@@ -19,7 +18,6 @@ import {
   topicOperations,
 } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
-import { readDelegationToken, readDelegationTokens } from "./delegation-tokens.ts";
 import { etagOf, topicEtag } from "./etag.ts";
 import type { PlanCache } from "./plan-cache.ts";
 import { readAccessToken, readAccessTokens } from "./read-access-tokens.ts";
@@ -53,8 +51,6 @@ interface ReadContext {
   /** The finalized kraft.version, which the log holds as a control record. */
   readonly kraftVersion: number;
   readonly authorizerEnabled: boolean;
-  /** Null when delegation tokens are disabled. */
-  readonly tokenHmacs: TokenHmacs | null;
   readonly nowMs: number;
   /** The time of the quorum, by which tokens expire. */
   readonly timeMs: number;
@@ -129,10 +125,6 @@ export function* readMetadata(
       return yield* readAccessTokens(view, read.page, context.timeMs);
     case "access-token":
       return readAccessToken(view, read.tokenId, context.timeMs);
-    case "delegation-tokens":
-      return yield* readDelegationTokens(view, read, context);
-    case "delegation-token":
-      return readDelegationToken(view, read.tokenId, context);
     case "reassignments":
       return yield* readReassignments(view, read, yield* topicVisibility(context, DESCRIBE));
     case "plan":

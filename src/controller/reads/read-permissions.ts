@@ -52,8 +52,6 @@ const REQUIRED_ACTIONS: RequiredActions = {
   "access-tokens": describeCluster,
   "access-token": ({ tokenId }, caller) =>
     tokenId === tokenIdOf(caller) ? null : describeCluster(),
-  "delegation-tokens": filtered,
-  "delegation-token": filtered,
   counts: describeCluster,
   "min-isr-counts": describeCluster,
   "replica-counts": describeCluster,

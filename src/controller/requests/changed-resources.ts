@@ -6,7 +6,11 @@ import { ConfigResource } from "../../state/model/metadata-view.ts";
 import type { WriteApi } from "../api/api.ts";
 
 /** All changes but the routine requests of brokers. */
-type AuditedApi = Exclude<WriteApi, "brokerHeartbeat"> | "alterConfigs" | "controllerRegistration";
+type AuditedApi =
+  | Exclude<WriteApi, "brokerHeartbeat">
+  | "alterConfigs"
+  | "controllerRegistration"
+  | `${"create" | "renew" | "expire"}DelegationToken`;
 
 type Resources = {
   readonly [N in AuditedApi]: (

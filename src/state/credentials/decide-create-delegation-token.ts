@@ -42,7 +42,7 @@ export interface CreateTokenContext extends TokenContext {
 /** One owner may have this fraction of all tokens, because creating a token for oneself needs no permission. */
 const SHARES = 4;
 /** An empty name has no length, but is a string in the record and an entry in each description. */
-export const MAX_RENEWERS = 100;
+const MAX_RENEWERS = 100;
 
 /**
  * Error codes: DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, DELEGATION_TOKEN_AUTHORIZATION_FAILED,
@@ -115,15 +115,6 @@ function hasRoom(
     view.delegationTokenCount() < maxTokens &&
     view.delegationTokenCountOf(owner) < share
   );
-}
-
-/** True when the principal is authorized to create this token. */
-export function mayCreateToken(
-  request: Request,
-  context: Pick<CreateTokenContext, "principal" | "mayRequestTokens" | "authorize">,
-): boolean {
-  const owner = ownerOf(request, context.principal);
-  return owner === null || permissionRefusal(owner, context) === null;
 }
 
 /** The owner that the request names, else the requester; null when the request has a name without a type. */

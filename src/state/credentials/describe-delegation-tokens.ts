@@ -55,7 +55,7 @@ export function* describeDelegationTokens(
  * True when a principal may see a token and its HMAC: as owner, as renewer, or with a permission for the token or its
  * owner.
  */
-export function mayDescribeToken(
+function mayDescribeToken(
   token: DelegationTokenState,
   { principal, authorize }: Pick<DescribeTokensContext, "principal" | "authorize">,
 ): boolean {

@@ -21,8 +21,6 @@ export class TokenHmacs {
   #hmacs = new Map<string, Uint8Array>();
   /** The value of `TOKENS` when all tokens were read; until it changes, reading them again would find nothing new. */
   #loaded: object | null = null;
-  /** The token id of the last call of `ofNamed`, and its HMAC in hexadecimal. */
-  #named = { tokenId: "", text: "" };
 
   /** `secretKey` is delegation.token.secret.key, the same on every controller and broker. */
   constructor(secretKey: string) {
@@ -33,18 +31,10 @@ export class TokenHmacs {
     return this.#hmacs.get(tokenId) ?? hmac(sha512, this.#secretKey, encodeUtf8(tokenId));
   }
 
-  /** The HMAC of a token that `find` will look for next, so that the HMACs of the other tokens need not be computed. */
-  ofNamed(tokenId: string): Uint8Array {
-    const found = this.of(tokenId);
-    this.#named = { tokenId, text: bytesToHex(found) };
-    return found;
-  }
-
   /** Returns the token with this HMAC, or null. */
   find(presented: Uint8Array, view: MetadataView): DelegationTokenState | null {
     if (presented.length !== HMAC_BYTES) return null;
     const text = bytesToHex(presented);
-    if (text === this.#named.text) return view.delegationToken(this.#named.tokenId);
     complete(this.loadingFor(presented, view));
     const id = this.#ids.get(text);
     return id === undefined ? null : view.delegationToken(id);

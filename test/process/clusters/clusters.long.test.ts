@@ -8,12 +8,7 @@ import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-c
 import { DEPLOYMENT_ROUTES } from "../../../workers/registry/deployment-routes.ts";
 import { deploy } from "../../support/registry-deployment.ts";
 import { voterCommands } from "../../support/voter-changes.ts";
-import {
-  EXAMPLES,
-  LAST_DELEGATION_TOKEN,
-  LAST_TOKEN,
-  LATEST_SNAPSHOT,
-} from "../../unit/gateway/every-operation.ts";
+import { EXAMPLES, LAST_TOKEN, LATEST_SNAPSHOT } from "../../unit/gateway/every-operation.ts";
 
 test("no route, feed or WebSocket accepts the token of another cluster with the same id", async () => {
   const { url, create } = await deploy();
@@ -31,7 +26,6 @@ test("no route, feed or WebSocket accepts the token of another cluster with the 
     );
     const target = filled
       .replace(LAST_TOKEN, "a".repeat(12))
-      .replace(LAST_DELEGATION_TOKEN, "a".repeat(22))
       .replace(LATEST_SNAPSHOT, "00000000000000000001-0000000001.checkpoint");
     const response = await fetch(`${url}/clusters/b${target}?${query.join("&")}`, {
       method,

@@ -12,9 +12,12 @@ import {
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { accessTokenOf } from "../../../cli/command/access-token.ts";
+import { QuorateClient } from "../../../client/quorate-client.ts";
+import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { runningProcesses } from "../../../host/storage/data/running-processes.ts";
 import { ensureBootstrapToken } from "../../../host/storage/secrets/secret-sources.ts";
 import { quorate, ROOT, runUntil, startArguments, testFolder } from "../../support/command.ts";
+import { createTokenForAlice } from "../../support/every-record.ts";
 
 const BOOTSTRAP = "a-bootstrap-token-of-more-than-32-characters";
 const DELEGATION = "the-secret-of-delegation-tokens";
@@ -32,14 +35,12 @@ test.each([[[]], [["--processes"]]])(
     const start = await runUntil(args, "/caller", {
       env: { DELEGATION_TOKEN_SECRET_KEY: DELEGATION },
     });
-    const [, clusterId, token] = /Cluster id +(\S+).*TOKEN=(\S+)/s.exec(start.output()) ?? [];
-    const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
-    const created = await fetch(`${url}/kafka/v3/clusters/${clusterId}/delegation-tokens`, {
-      method: "POST",
-      headers,
-      body: "{}",
-    });
-    expect(created.status).toBe(201);
+    const [, token] = /TOKEN=(\S+)/.exec(start.output()) ?? [];
+    const { value: quorum } = await new QuorateClient({ url, token }).quorum.get();
+    const firstPort = Number(args[args.indexOf("--kafka-port") + 1]);
+    const leader = await KafkaClient.open(firstPort + quorum.leader_id - 1);
+    onTestFinished(() => leader.close());
+    expect((await createTokenForAlice(leader)).hmac).toHaveLength(64);
     await expect.poll(() => existsSync(join(data, "bootstrap-token"))).toBe(false);
     const paths = ["", ...readdirSync(data, { recursive: true, encoding: "utf8" })].map((name) =>
       join(data, name),

@@ -68,18 +68,12 @@ test("a follower relays requests for tokens, and the hash of a token does not au
   const secretHash = new Uint8Array(createHash("sha256").update(secret).digest());
   const token = { tokenId: "of-a-broker-", principal: "User:admin", secretHash, description: "" };
   const create = { kind: "change-token", change: { what: "create", ...token, lifetimeMs: null } };
-  const list = {
-    kind: "read",
-    read: { what: "delegation-tokens", owner: null, page: { after: null, limit: 1 } },
-  };
   const sender = { requestId: "forged", host: "192.0.2.1", credentials: null };
-  for (const request of [create, list]) {
-    for (const forged of [null, { ...sender, credentials: { tokenId, secretHash } }]) {
-      expect(await relay(leader, follower.id, { ...request, sender: forged })).toBeInstanceOf(
-        Error,
-      );
-    }
-  }
+  const stolen = { ...sender, credentials: { tokenId, secretHash } };
+  for (const forged of [null, stolen])
+    expect(await relay(leader, follower.id, { ...create, sender: forged })).toBeInstanceOf(Error);
+  const list = { kind: "read", read: { what: "access-tokens", page: { after: null, limit: 1 } } };
+  expect(await relay(leader, follower.id, { ...list, sender: stolen })).toBeInstanceOf(Error);
 });
 
 test("three controllers elect a leader, serve HTTP at a follower, and survive kill -9 of the leader", async () => {

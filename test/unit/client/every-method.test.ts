@@ -3,7 +3,7 @@ import { beforeAll, expect, test } from "vitest";
 import type { AclDeletion } from "../../../client/areas/acls.ts";
 import { ENDPOINTS } from "../../../client/generated/operations.ts";
 import { RESTORE } from "../gateway/every-operation.ts";
-import { LiveGateway, WITH_AUTHORIZER, WITH_DELEGATION_TOKENS } from "../gateway/live-gateway.ts";
+import { LiveGateway, WITH_AUTHORIZER } from "../gateway/live-gateway.ts";
 import { type LiveClient, liveClient, operationOf } from "./live-client.ts";
 
 const ACL = {
@@ -30,8 +30,7 @@ let live: LiveClient;
 let createdOffset = 0;
 
 beforeAll(async () => {
-  const properties = { ...WITH_AUTHORIZER, ...WITH_DELEGATION_TOKENS };
-  gateway = LiveGateway.formatted(121, { metadataVersion: 33, properties });
+  gateway = LiveGateway.formatted(121, { metadataVersion: 33, properties: WITH_AUTHORIZER });
   live = liveClient(gateway);
 });
 
@@ -252,8 +251,8 @@ test("the client manages ACLs, SCRAM credentials and quotas", async () => {
   expect(await quotas.list().all()).toMatchObject([{ entity: { user: null }, value: 1024 }]);
 });
 
-test("the client manages access tokens and delegation tokens", async () => {
-  const { accessTokens, delegationTokens } = live.client;
+test("the client manages access tokens", async () => {
+  const { accessTokens } = live.client;
   const made = await accessTokens.create({ principal: "User:bob", expires_in_seconds: 60 });
   const { token_id: id, access_token } = made.value;
   const bob = liveClient(gateway, { token: access_token }).client;
@@ -264,18 +263,6 @@ test("the client manages access tokens and delegation tokens", async () => {
   expect(rotated.value.access_token).not.toBe(access_token);
   expect((await accessTokens.revoke(id)).value).toBe(null);
   await expect(bob.caller()).rejects.toMatchObject({ status: 401, errorCode: 40101 });
-
-  const { token_id } = (await delegationTokens.create({ max_lifetime_ms: 60_000 })).value;
-  const own = { owner: "User:ANONYMOUS" };
-  expect(await delegationTokens.list(own).all()).toMatchObject([{ token_id }]);
-  expect(await delegationTokens.list({ owner: "User:bob" }).all()).toEqual([]);
-  const { hmac, max_timestamp_ms } = (await delegationTokens.get(token_id)).value;
-  expect(hmac.length).toBeGreaterThan(40);
-  const renewed = await delegationTokens.renew(token_id);
-  expect(renewed.value.expiration_timestamp_ms).toBe(max_timestamp_ms);
-  const expiring = await delegationTokens.expire(token_id, { periodMs: 1000 });
-  expect(expiring.value.expiration_timestamp_ms).toBeLessThan(max_timestamp_ms);
-  expect((await delegationTokens.remove(token_id)).value).toBe(null);
 });
 
 test("the client reads the log, its feed and the image", async () => {

@@ -63,8 +63,6 @@ const READS: Reads = {
   "scram-credentials": { what: "scram-credentials", page },
   "access-tokens": { what: "access-tokens", page },
   "access-token": { what: "access-token", tokenId: "unknown" },
-  "delegation-tokens": { what: "delegation-tokens", owner: null, page },
-  "delegation-token": { what: "delegation-token", tokenId: "unknown" },
   image: { what: "image", page },
   quorum: { what: "quorum" },
   counts: { what: "counts", after: null },

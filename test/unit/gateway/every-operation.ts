@@ -42,9 +42,6 @@ const CREDENTIAL = { ...USER, mechanism: "SCRAM-SHA-256" };
 /** A placeholder for the id of the access token that the gateway created last. */
 export const LAST_TOKEN = "the last one";
 const TOKEN = { token_id: LAST_TOKEN };
-/** A placeholder for the id of the delegation token that the gateway created last. */
-export const LAST_DELEGATION_TOKEN = "the last delegation token";
-const DELEGATION_TOKEN = { token_id: LAST_DELEGATION_TOKEN };
 /** Placeholders for the first and the last offset at which the state can be read. */
 export const FIRST_OFFSET = "the first offset";
 export const LAST_OFFSET = "the last offset";
@@ -54,10 +51,7 @@ const GROUP_CONFIG = { group_id: "g", name: "consumer.session.timeout.ms" };
 const SUBSCRIPTION = { subscription_name: "s" };
 const SUBSCRIPTION_CONFIG = { ...SUBSCRIPTION, name: "interval.ms" };
 
-/**
- * The examples need a cluster with the unfenced brokers 101 and 102, an access token and, for the caller, a delegation
- * token.
- */
+/** The examples need a cluster with the unfenced brokers 101 and 102, and an access token. */
 const WRITTEN: readonly Example[] = [
   {
     operationId: "createCluster",
@@ -221,16 +215,6 @@ const WRITTEN: readonly Example[] = [
   { operationId: "getAccessToken", params: TOKEN },
   { operationId: "rotateAccessToken", params: TOKEN, body: { overlap_seconds: 60 } },
   { operationId: "revokeAccessToken", params: TOKEN, status: 204 },
-  {
-    operationId: "createDelegationToken",
-    body: { owner_principal: "User:alice", renewers: ["User:bob"], max_lifetime_ms: 60_000 },
-    status: 201,
-  },
-  { operationId: "listDelegationTokens", query: { owner_principal: "User:alice" } },
-  { operationId: "getDelegationToken", params: DELEGATION_TOKEN },
-  { operationId: "renewDelegationToken", params: DELEGATION_TOKEN, body: { period_ms: 60_000 } },
-  { operationId: "expireDelegationToken", params: DELEGATION_TOKEN, body: { period_ms: 60_000 } },
-  { operationId: "removeDelegationToken", params: DELEGATION_TOKEN, status: 204 },
   { operationId: "createAcl", body: ACL, status: 201 },
   { operationId: "createAcls", body: { data: [ACL, { ...ACL, host: "10.0.0.1" }] }, status: 201 },
   { operationId: "searchAcls", query: { resource_type: "TOPIC" } },

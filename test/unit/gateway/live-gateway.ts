@@ -43,9 +43,6 @@ export const WITH_AUTHORIZER = {
   "super.users": "User:ANONYMOUS",
 } as const;
 
-/** Enables delegation tokens. */
-export const WITH_DELEGATION_TOKENS = { "delegation.token.secret.key": "a secret of the cluster" };
-
 export class LiveGateway implements ControllerDirectory {
   readonly cluster: Cluster;
   /** The parsed log lines. */
@@ -56,8 +53,6 @@ export class LiveGateway implements ControllerDirectory {
   token: string | null = null;
   /** The id of the last access token that was created here. */
   tokenId = "";
-  /** The id of the last delegation token that was created here. */
-  delegationTokenId = "";
   /** The calls to controllers, oldest first. */
   readonly requests: ApiRequest[] = [];
   /** Intercepts calls: it can call the controller or return another reply. */
@@ -179,14 +174,6 @@ export class LiveGateway implements ControllerDirectory {
     if (status !== 201) throw new Error(`access token: ${status} ${JSON.stringify(body)}`);
     this.tokenId = body.token_id;
     return body.access_token;
-  }
-
-  /** Creates a delegation token for the caller or another owner. Examples that name one use the last one. */
-  async makeDelegationToken(body: object = {}): Promise<Answer["body"]> {
-    const answer = await this.ask("POST", "/delegation-tokens", body);
-    if (answer.status !== 201) throw new Error(`delegation token: ${JSON.stringify(answer.body)}`);
-    this.delegationTokenId = answer.body.token_id;
-    return answer.body;
   }
 
   get(path: string): Promise<Answer> {

@@ -6,7 +6,6 @@ import { ROUTES } from "../../../workers/gateway/route-table.ts";
 import {
   type Example,
   FIRST_OFFSET,
-  LAST_DELEGATION_TOKEN,
   LAST_OFFSET,
   LAST_TOKEN,
   LATEST_SNAPSHOT,
@@ -25,11 +24,7 @@ export function requestOf(
   { operationId, params = {}, query = {}, headers = {}, body }: Example,
 ): { readonly target: string; readonly init: RequestInit } {
   const route = routeOf(operationId);
-  const last = new Map<unknown, string>([
-    [LAST_TOKEN, gateway.tokenId],
-    [LAST_DELEGATION_TOKEN, gateway.delegationTokenId],
-  ]).get(params.token_id);
-  const token = last === undefined ? {} : { token_id: last };
+  const token = params.token_id === LAST_TOKEN ? { token_id: gateway.tokenId } : {};
   const named: Readonly<Record<string, string | number>> = {
     cluster_id: gateway.cluster.document.clusterId,
     ...params,

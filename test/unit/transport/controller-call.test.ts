@@ -279,19 +279,36 @@ test.each([
       sender: { ...SENDER, credentials: { tokenId: "t", secretHash: new Uint8Array(32) } },
     },
   ],
-  [
-    "a read of a delegation token without a sender",
-    { kind: "read", sender: null, read: { what: "delegation-token", tokenId: "t" } },
-  ],
 ])("a call of a gateway with %s is refused before it reaches the node", (_, request) => {
   const bytes = encodeCall({ method: "api", request });
   expect(() => decodeCall(bytes)).toThrow();
 });
 
 test("a call keeps big integers and bytes", () => {
-  const body = { hmac: Uint8Array.of(1, 2), expiryTimePeriodMs: -(2n ** 63n) };
-  const request = { kind: "write", sender: SENDER, api: "expireDelegationToken", body };
-  expect(decodeCall(encodeCall({ method: "api", request }))).toEqual({ method: "api", request });
+  const bytes = Uint8Array.of(1, 2);
+  const upsertion = {
+    name: "a",
+    mechanism: 1,
+    iterations: 4096,
+    salt: bytes,
+    saltedPassword: bytes,
+  };
+  const beat = {
+    brokerId: 1,
+    brokerEpoch: -(2n ** 63n),
+    currentMetadataOffset: 0n,
+    wantFence: false,
+    wantShutDown: false,
+    offlineLogDirs: [],
+    cordonedLogDirs: null,
+  };
+  for (const [api, body] of [
+    ["alterUserScramCredentials", { deletions: [], upsertions: [upsertion] }],
+    ["brokerHeartbeat", beat],
+  ] as const) {
+    const request = { kind: "write", sender: SENDER, api, body };
+    expect(decodeCall(encodeCall({ method: "api", request }))).toEqual({ method: "api", request });
+  }
 });
 
 test("too many reads in a call are refused before any is checked", () => {

@@ -7,7 +7,7 @@ import { decodeCall, encodeCall } from "../../../workers/transport/gateway-codec
 import type { Cluster } from "../../harness/controller/cluster.ts";
 import { EXAMPLES } from "../gateway/every-operation.ts";
 import { withValue } from "../gateway/http/hostile-values.ts";
-import { LiveGateway, WITH_DELEGATION_TOKENS } from "../gateway/live-gateway.ts";
+import { LiveGateway } from "../gateway/live-gateway.ts";
 import { requestOf } from "../gateway/operation.ts";
 
 type Path = (string | number)[];
@@ -62,11 +62,10 @@ function nameOf(request: ApiRequest): string {
 }
 
 async function afterEveryOperation(): Promise<LiveGateway> {
-  const options = { metadataVersion: 33, properties: WITH_DELEGATION_TOKENS };
+  const options = { metadataVersion: 33 };
   const gateway = LiveGateway.formatted(21, options);
   await gateway.join(101, 102);
   await gateway.makeToken("User:alice");
-  await gateway.makeDelegationToken();
   for (const example of EXAMPLES.slice(0, -1)) {
     const { target, init } = requestOf(gateway, example);
     await (await gateway.raw(target, init)).body?.cancel();

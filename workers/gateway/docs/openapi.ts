@@ -8,7 +8,6 @@ import { ACCESS_TOKEN_SCHEMAS } from "../schemas/access-token-schemas.ts";
 import { CLUSTER_SCHEMAS } from "../schemas/cluster-schemas.ts";
 import { ERROR_SCHEMAS } from "../schemas/common-schemas.ts";
 import { CONFIG_SCHEMAS } from "../schemas/config-schemas.ts";
-import { DELEGATION_TOKEN_SCHEMAS } from "../schemas/delegation-token-schemas.ts";
 import { DIAGNOSTICS_SCHEMAS } from "../schemas/diagnostics-schemas.ts";
 import { LOG_SCHEMAS } from "../schemas/log-schemas.ts";
 import { OPERATION_SCHEMAS } from "../schemas/operation-schemas.ts";
@@ -29,7 +28,6 @@ const DEFINITIONS: Record<string, v.GenericSchema> = {
   ...OPERATION_SCHEMAS,
   ...CONFIG_SCHEMAS,
   ...SECURITY_SCHEMAS,
-  ...DELEGATION_TOKEN_SCHEMAS,
   ...ACCESS_TOKEN_SCHEMAS,
   ...LOG_SCHEMAS,
   ...SNAPSHOT_SCHEMAS,

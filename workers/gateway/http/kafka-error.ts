@@ -88,11 +88,6 @@ const MAPPINGS: Partial<Record<ErrorName, Mapping>> = {
   GROUP_AUTHORIZATION_FAILED: FORBIDDEN,
   TRANSACTIONAL_ID_AUTHORIZATION_FAILED: FORBIDDEN,
   DELEGATION_TOKEN_AUTHORIZATION_FAILED: FORBIDDEN,
-  DELEGATION_TOKEN_NOT_FOUND: [404, 404],
-  DELEGATION_TOKEN_EXPIRED: BAD_REQUEST,
-  DELEGATION_TOKEN_AUTH_DISABLED: BAD_REQUEST,
-  DELEGATION_TOKEN_OWNER_MISMATCH: FORBIDDEN,
-  DELEGATION_TOKEN_REQUEST_NOT_ALLOWED: FORBIDDEN,
   INVALID_TIMESTAMP: BAD_REQUEST,
   STALE_BROKER_EPOCH: [409, 40903],
   DUPLICATE_BROKER_REGISTRATION: [409, 40904],
@@ -155,11 +150,6 @@ const DESCRIPTIONS: Partial<Record<ErrorName, string>> = {
   GROUP_AUTHORIZATION_FAILED: "Request is not authorized",
   TRANSACTIONAL_ID_AUTHORIZATION_FAILED: "Request is not authorized",
   DELEGATION_TOKEN_AUTHORIZATION_FAILED: "Request is not authorized",
-  DELEGATION_TOKEN_AUTH_DISABLED:
-    "Delegation tokens are disabled. Set delegation.token.secret.key on the controllers to enable them.",
-  DELEGATION_TOKEN_OWNER_MISMATCH: "Only the owner and the renewers can change a delegation token.",
-  DELEGATION_TOKEN_NOT_FOUND: "The delegation token cannot be found.",
-  DELEGATION_TOKEN_EXPIRED: "The delegation token has expired.",
   SECURITY_DISABLED:
     "No Authorizer is configured. Set authorizer.class.name and super.users on the controllers to enable ACLs.",
   DUPLICATE_BROKER_REGISTRATION:

@@ -46,8 +46,6 @@ interface WriteOptions {
    */
   readonly idempotent: boolean;
   readonly precondition?: Precondition;
-  /** The id of the delegation token that the request changes. */
-  readonly delegationTokenId?: string;
 }
 
 /** The dependencies that all requests share. */

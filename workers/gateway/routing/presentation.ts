@@ -29,7 +29,6 @@ const CRN_NAMES: Readonly<Record<string, string>> = {
   "broker-configs": "broker-config",
   "scram-users": "scram-user",
   "access-tokens": "access-token",
-  "delegation-tokens": "delegation-token",
   groups: "group",
   features: "feature",
   snapshots: "snapshot",

@@ -198,7 +198,7 @@ export const TAGS = {
   Partitions: "Partition reassignments and leader elections.",
   Operations:
     "Plans and operations that move many replicas: decommission, rebalance, replication factor.",
-  Security: "Access tokens, delegation tokens, access control lists and SCRAM users.",
+  Security: "Access tokens, access control lists and SCRAM users.",
   Quotas: "Client quotas.",
   Features: "Finalized feature levels.",
   Quorum: "The controllers.",

@@ -97,7 +97,7 @@ export const LIMIT_PROPERTIES = {
   "quorate.delegation.max.tokens": {
     byDefault: 10_000,
     min: 1,
-    doc: "Maximum number of delegation tokens, including expired ones that are not removed yet. One owner can have a quarter of them. Beyond the limit, creating a token fails with `POLICY_VIOLATION` (400, 40002 over HTTP).",
+    doc: "Maximum number of delegation tokens, including expired ones that are not removed yet. One owner can have a quarter of them. Beyond the limit, creating a token fails with `POLICY_VIOLATION`.",
   },
   "quorate.delegation.max.renewers.bytes": {
     byDefault: 2048,

@@ -148,8 +148,6 @@ const READS: RequiredAcls = {
     OF_TOPIC,
   ],
   topics: [{ what: "topics", page: ALL }, null, ""],
-  "delegation-tokens": [{ what: "delegation-tokens", owner: null, page: ALL }, null, ""],
-  "delegation-token": [{ what: "delegation-token", tokenId: "absent" }, null, ""],
   "all-topic-configs": [{ what: "all-topic-configs", page: ALL }, null, ""],
   "replicas-of-broker": [{ what: "replicas-of-broker", brokerId: 101, page: ALL }, null, ""],
 };

@@ -65,9 +65,6 @@ test("a replaced secret works during the overlap, but cannot rotate, revoke or c
   ]) {
     expect(verdict(old.change(change))).toBe(DENIED);
   }
-  expect(old.written("createDelegationToken", {})).toMatchObject({
-    body: { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED },
-  });
   const stream = cluster.connect(1, "10.0.0.1", old.sender.credentials);
   expect(stream.call("createDelegationToken", {}).errorCode).toBe(
     ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED,

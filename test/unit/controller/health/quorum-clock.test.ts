@@ -122,7 +122,8 @@ test.each(STEPS)("a leader whose clock is off by %i ms uses the time of the quor
   expect(written(admin.ask(request)).replayed).toBe(true);
   const issuedMs = cluster.nowMs;
   const own = { ownerPrincipalType: null, ownerPrincipalName: null, renewers: [] };
-  const { body } = written(admin.written("createDelegationToken", { ...own, maxLifetimeMs: -1n }));
+  const connection = cluster.connect(skewed, "10.0.0.1", admin.sender.credentials);
+  const body = connection.call("createDelegationToken", { ...own, maxLifetimeMs: -1n });
   expect(body).toMatchObject({ issueTimestampMs: BigInt(issuedMs) });
   const { log } = cluster.parts(skewed);
   expect(log.batchAt(log.endOffset - 1)?.timestampMs).toBe(issuedMs);

@@ -38,8 +38,8 @@ function bodyOf(api: WriteApi): unknown {
 
 const ALICE = { requestId: "request-1", principal: "User:alice", host: "10.0.0.1" };
 
-/** Changes that require a permission. For delegation tokens see delegation-tokens.test.ts. */
-type Denied = Exclude<WriteApi, "brokerHeartbeat" | `${string}DelegationToken`>;
+/** Changes that require a permission. */
+type Denied = Exclude<WriteApi, "brokerHeartbeat">;
 
 /** The resources of each request in the audit log. */
 const RESOURCES: { readonly [N in Denied]: readonly string[] } = {

@@ -5,7 +5,7 @@
 import { beforeAll, expect, test } from "vitest";
 import { ROUTES } from "../../../../workers/gateway/route-table.ts";
 import { EXAMPLES, type Example } from "../every-operation.ts";
-import { LiveGateway, WITH_AUTHORIZER, WITH_DELEGATION_TOKENS } from "../live-gateway.ts";
+import { LiveGateway, WITH_AUTHORIZER } from "../live-gateway.ts";
 import { requestOf, routeOf } from "../operation.ts";
 
 const TESTER = "User:tester";
@@ -16,14 +16,12 @@ let address = 0;
 beforeAll(async () => {
   const properties = {
     ...WITH_AUTHORIZER,
-    ...WITH_DELEGATION_TOKENS,
     "super.users": "User:admin",
   };
   gateway = await LiveGateway.secured(83, { metadataVersion: 33, properties });
   await gateway.join(101, 102);
   testerToken = await gateway.makeToken(TESTER);
   await gateway.makeToken("User:alice");
-  await gateway.makeDelegationToken({ owner_principal: TESTER });
 });
 
 interface Grant {
@@ -38,7 +36,6 @@ type Right = Exclude<(typeof ROUTES)[number]["permission"], "token" | null>;
 const EACH: Readonly<Record<string, string>> = {
   TOPIC: "orders",
   GROUP: "g",
-  DELEGATION_TOKEN: "*",
 };
 
 function grantOf({ operation, resourceType, resource }: Right, example: Example): Grant {

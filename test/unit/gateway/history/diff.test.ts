@@ -1,7 +1,9 @@
 /** The difference between two offsets, compared with the difference between their images. */
 
+import { sha256 } from "@noble/hashes/sha2.js";
 import { beforeAll, expect, test } from "vitest";
 import { itemOf } from "../../../../client/sentences/changes.ts";
+import { parseToken } from "../../../../src/controller/api/access-token-text.ts";
 import { isLongRun } from "../../../layers.ts";
 import { type Incident, incident, offsetOf } from "./incident.ts";
 
@@ -35,7 +37,6 @@ const CHANGES: readonly (readonly [method: string, path: string, body?: object])
   ["POST", "/acls", ACL],
   ["DELETE", `/acls?${new URLSearchParams(ACL)}`],
   ["PUT", SCRAM, { password: "p" }],
-  ["POST", "/delegation-tokens", {}],
   [
     "POST",
     "/client-quotas:alter",
@@ -48,6 +49,15 @@ const CHANGES: readonly (readonly [method: string, path: string, body?: object])
   ],
   ["POST", "/brokers/101:unregister"],
 ];
+
+async function createDelegationToken(gateway: Incident["gateway"]) {
+  const { tokenId, secret } = parseToken(await gateway.makeToken("User:a"))!;
+  const credentials = { tokenId, secretHash: sha256(new TextEncoder().encode(secret)) };
+  const { cluster } = gateway;
+  return cluster
+    .connect(cluster.leader(), "10.0.0.1", credentials)
+    .call("createDelegationToken", {});
+}
 
 let live: Incident;
 /** The lines of the image at the end of each batch. */
@@ -67,6 +77,7 @@ beforeAll(async () => {
     brokerId: 102,
     brokerEpoch,
   });
+  expect((await createDelegationToken(gateway)).errorCode).toBe(0);
   const records = (await client.log.read()).value.data.filter(({ control }) => !control);
   expect(records.filter(({ type }) => type === "CLEAR_ELR_RECORD")).toHaveLength(2);
   for (const atOffset of new Set(records.map((record) => record.batch_last_offset))) {
@@ -164,5 +175,19 @@ test("a diff is refused for an offset without a state, an unknown type and a for
     expect(await refusal(`to=${fenced}&page_token=${btoa(`[${offset},0]`)}`)).toBe(
       "Invalid page_token.",
     );
+  }
+});
+
+test("the log and the image have the id of a delegation token, but not its HMAC", async () => {
+  const { gateway, client } = live;
+  const { tokenId, hmac } = await createDelegationToken(gateway);
+  const offset = (await client.log.batch()).value.base_offset;
+  const raw = Buffer.from((await client.log.raw({ offset })).value.batches);
+  expect([raw.includes(tokenId), raw.includes(Buffer.from(hmac))]).toEqual([true, false]);
+  for (const path of [`/log?offset=${offset}`, "/image"]) {
+    const text = await (await gateway.raw(gateway.clusterPath + path)).text();
+    expect(text).toContain(tokenId);
+    for (const form of ["hex", "base64", "base64url"] as const)
+      expect(text).not.toContain(Buffer.from(hmac).toString(form));
   }
 });

@@ -3,7 +3,7 @@
 import type { ApiResponse } from "../../../../client/quorate-client.ts";
 import { present } from "../../../../src/base/assert.ts";
 import { liveClient } from "../../client/live-client.ts";
-import { LiveGateway, WITH_AUTHORIZER, WITH_DELEGATION_TOKENS } from "../live-gateway.ts";
+import { LiveGateway, WITH_AUTHORIZER } from "../live-gateway.ts";
 
 export type Incident = Awaited<ReturnType<typeof incident>>;
 
@@ -22,7 +22,7 @@ export async function incident(
 ) {
   const properties = {
     ...WITH_AUTHORIZER,
-    ...WITH_DELEGATION_TOKENS,
+    "delegation.token.secret.key": "a secret",
     "super.users": "User:admin",
     ...more,
   };

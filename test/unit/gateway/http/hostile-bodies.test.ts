@@ -2,7 +2,7 @@
 import { beforeAll, beforeEach, expect, test } from "vitest";
 import { SIZE } from "../../../../src/limits/limits.ts";
 import { EXAMPLES } from "../every-operation.ts";
-import { LiveGateway, WITH_AUTHORIZER, WITH_DELEGATION_TOKENS } from "../live-gateway.ts";
+import { LiveGateway, WITH_AUTHORIZER } from "../live-gateway.ts";
 import { requestOf } from "../operation.ts";
 
 let gateway: LiveGateway;
@@ -10,11 +10,9 @@ let endOffset: number;
 const JSON_TYPE = { "Content-Type": "application/json" };
 
 beforeAll(async () => {
-  const properties = { ...WITH_AUTHORIZER, ...WITH_DELEGATION_TOKENS };
-  gateway = LiveGateway.formatted(47, { metadataVersion: 33, properties });
+  gateway = LiveGateway.formatted(47, { metadataVersion: 33, properties: WITH_AUTHORIZER });
   await gateway.join(101);
   await gateway.makeToken("User:alice");
-  await gateway.makeDelegationToken();
   // After this time all sessions and stored responses have expired, so that nothing changes by itself.
   gateway.cluster.run(90_000);
 });

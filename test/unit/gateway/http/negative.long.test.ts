@@ -1,7 +1,7 @@
 /** Generated invalid requests for every parameter: they change nothing and get an error message that names the problem. */
 import { beforeAll, beforeEach, expect, test } from "vitest";
 import { EXAMPLES, type Example } from "../every-operation.ts";
-import { LiveGateway, WITH_AUTHORIZER, WITH_DELEGATION_TOKENS } from "../live-gateway.ts";
+import { LiveGateway, WITH_AUTHORIZER } from "../live-gateway.ts";
 import { requestOf, routeOf } from "../operation.ts";
 import {
   fieldsOf,
@@ -18,14 +18,12 @@ let leader: number;
 let document: any;
 
 beforeAll(async () => {
-  const properties = { ...WITH_AUTHORIZER, ...WITH_DELEGATION_TOKENS };
-  const options = { metadataVersion: 33, properties };
+  const options = { metadataVersion: 33, properties: WITH_AUTHORIZER };
   gateway = LiveGateway.formatted(61, options);
   await gateway.join(101, 102);
   await gateway.ask("POST", "/topics", { topic_name: "orders" });
   document = await (await gateway.raw("/openapi.json")).json();
   await gateway.makeToken("User:alice");
-  await gateway.makeDelegationToken();
   // Brokers send no heartbeats. After this time all sessions and stored responses have expired, so that nothing changes by
   // itself.
   gateway.cluster.run(90_000);

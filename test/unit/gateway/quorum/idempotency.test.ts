@@ -7,19 +7,13 @@ import {
 } from "../../../../workers/gateway/quorum/idempotency.ts";
 import { ROUTES } from "../../../../workers/gateway/route-table.ts";
 import { EXAMPLES } from "../every-operation.ts";
-import {
-  type Answer,
-  LiveGateway,
-  WITH_AUTHORIZER,
-  WITH_DELEGATION_TOKENS,
-} from "../live-gateway.ts";
+import { type Answer, LiveGateway, WITH_AUTHORIZER } from "../live-gateway.ts";
 import { requestOf, routeOf } from "../operation.ts";
 
 let gateway: LiveGateway;
 
 beforeEach(async () => {
-  const properties = { ...WITH_AUTHORIZER, ...WITH_DELEGATION_TOKENS };
-  gateway = LiveGateway.formatted(53, { metadataVersion: 33, properties });
+  gateway = LiveGateway.formatted(53, { metadataVersion: 33, properties: WITH_AUTHORIZER });
   await gateway.join(101, 102);
 });
 
@@ -241,7 +235,6 @@ const REPEATABLE = EXAMPLES.filter(({ operationId }) => routeOf(operationId).tak
 
 test("every operation that supports Idempotency-Key returns the original response to a retry", async () => {
   await gateway.makeToken("User:alice");
-  await gateway.makeDelegationToken();
   const differing: unknown[] = [];
   for (const example of EXAMPLES) {
     const { target, init } = requestOf(gateway, example);

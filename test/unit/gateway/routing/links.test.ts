@@ -1,6 +1,6 @@
 /** Every link in a response, beginning with the list of clusters, leads to a resource. */
 import { expect, test } from "vitest";
-import { LiveGateway, WITH_AUTHORIZER, WITH_DELEGATION_TOKENS } from "../live-gateway.ts";
+import { LiveGateway, WITH_AUTHORIZER } from "../live-gateway.ts";
 
 /** Operations that no link leads to. */
 const STARTS = [
@@ -12,7 +12,6 @@ const STARTS = [
   "groups",
   "client-metrics",
   "access-tokens",
-  "delegation-tokens",
   "topics/-/configs",
   "brokers/-/configs",
   "caller",
@@ -27,11 +26,9 @@ function linksIn(value: unknown): string[] {
 }
 
 test("every link in a response can be followed", async () => {
-  const properties = { ...WITH_AUTHORIZER, ...WITH_DELEGATION_TOKENS };
-  const gateway = LiveGateway.formatted(17, { metadataVersion: 33, properties });
+  const gateway = LiveGateway.formatted(17, { metadataVersion: 33, properties: WITH_AUTHORIZER });
   await gateway.join(101, 102);
   await gateway.makeToken("User:alice");
-  await gateway.makeDelegationToken();
   const acl = { resource_type: "TOPIC", resource_name: "a/b", pattern_type: "LITERAL" };
   const whom = { principal: "User:a b", host: "*", operation: "READ", permission: "ALLOW" };
   const quotas = [{ name: "producer_byte_rate", value: 1 }];

@@ -1,10 +1,8 @@
-/** Delegation tokens in requests of the gateway, which identify them by id. */
+/** Delegation tokens on Kafka connections that were opened with an access token. */
 
 import { beforeEach, expect, test } from "vitest";
-import type { ApiReply, ApiRequest, Page } from "../../../../src/controller/api/api.ts";
-import type { ResponseOf } from "../../../../src/protocol/apis.ts";
 import type { Cluster } from "../../../harness/controller/cluster.ts";
-import { guardedCluster, HttpClient, verdict } from "../http/http-client.ts";
+import { guardedCluster, HttpClient } from "../http/http-client.ts";
 
 let cluster: Cluster;
 let admin: HttpClient;
@@ -31,29 +29,16 @@ const OWN = {
 };
 const NO_HMAC = new Uint8Array(0);
 
-function created(client: HttpClient): ResponseOf<"createDelegationToken"> {
-  return bodyOf(
-    client.written("createDelegationToken", OWN),
-  ) as ResponseOf<"createDelegationToken">;
-}
-
-function bodyOf(reply: ApiReply): unknown {
-  if (reply.kind !== "written") throw new Error(verdict(reply));
-  return reply.body;
-}
-
-function renewal(client: HttpClient, delegationTokenId: string): ApiRequest {
-  const body = { hmac: NO_HMAC, renewPeriodMs: -1n };
-  const { sender } = client;
-  return { kind: "write", sender, api: "renewDelegationToken", body, delegationTokenId };
+function connectionOf(client: HttpClient, to = cluster) {
+  return to.connect(client.target, "10.0.0.1", client.sender.credentials);
 }
 
 test("Changes of delegation tokens are audited with the token id and without the HMAC", () => {
-  const { tokenId, hmac } = created(alice);
-  bodyOf(alice.ask(renewal(alice, tokenId)));
-  bodyOf(bob.ask(renewal(bob, tokenId)));
+  const { tokenId, hmac } = connectionOf(alice).call("createDelegationToken", OWN);
+  for (const client of [alice, bob])
+    connectionOf(client).call("renewDelegationToken", { hmac, renewPeriodMs: -1n });
   const owner = { ...OWN, ownerPrincipalType: "User", ownerPrincipalName: "alice" };
-  bodyOf(bob.written("createDelegationToken", owner));
+  connectionOf(bob).call("createDelegationToken", owner);
   const lines = cluster.logged.filter(({ event }) => event === "audit");
   const audited = lines.map(({ fields }) => {
     const { principal, request, resources, outcome } = fields;
@@ -61,11 +46,11 @@ test("Changes of delegation tokens are audited with the token id and without the
   });
   const token = [`DelegationToken:${tokenId}`];
   const [make, renew] = ["CreateDelegationToken", "RenewDelegationToken"];
-  const absent = "DELEGATION_TOKEN_NOT_FOUND";
+  const foreign = "DELEGATION_TOKEN_OWNER_MISMATCH";
   expect(audited).toEqual([
     { principal: "User:alice", request: make, resources: token, outcome: "changed" },
     { principal: "User:alice", request: renew, resources: token, outcome: "changed" },
-    { principal: "User:bob", request: renew, resources: token, outcome: absent },
+    { principal: "User:bob", request: renew, resources: token, outcome: foreign },
     { principal: "User:bob", request: make, resources: ["User:alice"], outcome: "denied" },
   ]);
   expect(hmac).toHaveLength(64);
@@ -76,41 +61,17 @@ test("Changes of delegation tokens are audited with the token id and without the
   expect(text).not.toContain(JSON.stringify(hmac));
 });
 
-test("The delegation token id of a request replaces the HMAC in its body", () => {
-  const { tokenId } = created(alice);
-  const other = created(alice);
-  const asked = renewal(alice, tokenId) as Extract<ApiRequest, { kind: "write" }>;
-  const body = { hmac: other.hmac, renewPeriodMs: 1000n };
-  const expiries = () => {
-    const read = {
-      what: "delegation-tokens",
-      owner: null,
-      page: { after: null, limit: 9 },
-    } as const;
-    const { tokens } = alice.result(read);
-    return new Map(tokens.map((token) => [token.tokenId, token.expirationTimestampMs]));
-  };
-  const before = expiries();
-  expect(bodyOf(alice.ask({ ...asked, body }))).toMatchObject({ errorCode: 0 });
-  const after = expiries();
-  expect(after.get(tokenId)).toBeLessThan(before.get(tokenId) ?? 0);
-  expect(after.get(other.tokenId)).toBe(before.get(other.tokenId));
-});
-
-test("A read of one owner's delegation tokens examines at most 1,000 tokens per page", () => {
-  for (let i = 0; i < 1001; i += 1) created(alice);
-  created(bob);
-  const found: string[] = [];
-  let after: string | null = null;
-  let pages = 0;
-  do {
-    const page: Page = { after, limit: 100 };
-    const part = bob.result({ what: "delegation-tokens", owner: "User:bob", page });
-    found.push(...part.tokens.map(({ owner }) => owner));
-    after = part.next;
-    pages += 1;
-  } while (after !== null);
-  expect([found, pages]).toEqual([["User:bob"], 2]);
+test("A delegation token is described only to its owner, its renewers and principals with a permission", () => {
+  const renewers = [{ principalType: "User", principalName: "bob" }];
+  const own = connectionOf(alice).call("createDelegationToken", OWN).tokenId;
+  const shared = connectionOf(alice).call("createDelegationToken", { ...OWN, renewers }).tokenId;
+  const seenBy = (client: HttpClient) =>
+    connectionOf(client)
+      .call("describeDelegationToken", { owners: null })
+      .tokens.map(({ tokenId }) => tokenId)
+      .sort();
+  const both = [own, shared].sort();
+  expect([alice, bob, admin].map(seenBy)).toEqual([both, [shared], both]);
 });
 
 test("A Kafka connection can create delegation tokens only if it was opened with an access token", () => {
@@ -143,14 +104,14 @@ test("the times of a token end at 2^63 - 1, and are exact below", () => {
       "delegation.token.expiry.time.ms": String(last),
     },
   });
-  const client = new HttpClient(unlimited);
-  const { tokenId, hmac, ...times } = created(client);
+  const connection = connectionOf(new HttpClient(unlimited), unlimited);
+  const { hmac, ...times } = connection.call("createDelegationToken", OWN);
   expect(times).toMatchObject({ expiryTimestampMs: last, maxTimestampMs: last });
-  const expiry = client.written("expireDelegationToken", { hmac, expiryTimePeriodMs: last });
-  expect(bodyOf(expiry)).toMatchObject({ expiryTimestampMs: last });
-  expect(bodyOf(client.ask(renewal(client, tokenId)))).toMatchObject({ expiryTimestampMs: last });
+  const expiry = connection.call("expireDelegationToken", { hmac, expiryTimePeriodMs: last });
+  expect(expiry).toMatchObject({ expiryTimestampMs: last });
+  const renewal = connection.call("renewDelegationToken", { hmac, renewPeriodMs: -1n });
+  expect(renewal).toMatchObject({ expiryTimestampMs: last });
   const maxLifetimeMs = 2n ** 62n + 1n;
-  const reply = client.written("createDelegationToken", { ...OWN, maxLifetimeMs });
-  const token = bodyOf(reply) as ResponseOf<"createDelegationToken">;
+  const token = connection.call("createDelegationToken", { ...OWN, maxLifetimeMs });
   expect(token.maxTimestampMs - token.issueTimestampMs).toBe(maxLifetimeMs);
 });
