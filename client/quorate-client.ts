@@ -6,23 +6,15 @@
 import { AccessTokensArea } from "./areas/access-tokens.ts";
 import { AclsArea } from "./areas/acls.ts";
 import { BackupsArea } from "./areas/backups.ts";
-import { BrokerConfigsArea, ClusterConfigsArea } from "./areas/broker-configs.ts";
 import { BrokersArea } from "./areas/brokers.ts";
-import { ClusterArea } from "./areas/cluster.ts";
-import { GatewayArea } from "./areas/gateway.ts";
-import { ClientMetricsConfigsArea, GroupConfigsArea } from "./areas/group-configs.ts";
+import { ClusterArea, GatewayArea } from "./areas/cluster.ts";
+import { GeneratedAreas } from "./areas/generated.ts";
 import { HistoryArea } from "./areas/history.ts";
 import { LogArea } from "./areas/log.ts";
 import { OperationsArea } from "./areas/operations.ts";
-import { PartitionsArea } from "./areas/partitions.ts";
-import { ControllersArea, FeaturesArea, QuorumArea } from "./areas/quorum.ts";
-import { QuotasArea } from "./areas/quotas.ts";
-import { ElectionsArea, ReassignmentsArea } from "./areas/reassignments.ts";
-import { RegistryArea } from "./areas/registry.ts";
-import { ScramUsersArea } from "./areas/scram-users.ts";
+import { QuorumArea } from "./areas/quorum.ts";
 import { SnapshotsArea } from "./areas/snapshots.ts";
 import { TopicConfigsArea } from "./areas/topic-configs.ts";
-import { TopicsArea } from "./areas/topics.ts";
 import { Calls } from "./calls/calls.ts";
 import type { KafkaCaller } from "./generated/types.ts";
 import { baseUrlsOf, type Fetch } from "./http/addresses.ts";
@@ -35,7 +27,6 @@ import { Transport } from "./http/transport.ts";
 export type { AclDeletion, AclEntry, AclFilter } from "./areas/acls.ts";
 export type { LogFilter, LogPage, RawLog } from "./areas/log.ts";
 export type { PlanGoal } from "./areas/operations.ts";
-export type { ScramCredential } from "./areas/scram-users.ts";
 export type * from "./generated/records.ts";
 export type * from "./generated/types.ts";
 export type { ApiResponse } from "./http/api-response.ts";
@@ -61,7 +52,7 @@ export interface QuorateClientOptions {
   readonly readYourWrites?: boolean | undefined;
   /** The time for all attempts of a call. Default: 30 s. */
   readonly timeoutMs?: number | undefined;
-  /** The time for one attempt of an operation that is retried after any error. Default: 10 s. */
+  /** The time for one attempt of a call that is retried after any error. Default: 10 s. */
   readonly tryTimeoutMs?: number | undefined;
   /** The maximum number of attempts of a call, except for streams. 1 disables retries. Default: 10. */
   readonly maxTries?: number | undefined;
@@ -73,32 +64,19 @@ const TIMEOUT_MS = 30_000;
 const TRY_TIMEOUT_MS = 10_000;
 const MAX_TRIES = 10;
 
-export class QuorateClient {
-  readonly cluster: ClusterArea;
-  readonly registry: RegistryArea;
-  readonly gateway: GatewayArea;
-  readonly quorum: QuorumArea;
-  readonly controllers: ControllersArea;
-  readonly features: FeaturesArea;
-  readonly snapshots: SnapshotsArea;
-  readonly log: LogArea;
+export class QuorateClient extends GeneratedAreas {
+  override readonly cluster: ClusterArea;
+  override readonly gateway: GatewayArea;
+  override readonly quorum: QuorumArea;
+  override readonly snapshots: SnapshotsArea;
+  override readonly log: LogArea;
   readonly history: HistoryArea;
-  readonly brokers: BrokersArea;
-  readonly topics: TopicsArea;
-  readonly partitions: PartitionsArea;
-  readonly reassignments: ReassignmentsArea;
-  readonly operations: OperationsArea;
-  readonly elections: ElectionsArea;
-  readonly topicConfigs: TopicConfigsArea;
-  readonly brokerConfigs: BrokerConfigsArea;
-  readonly clusterConfigs: ClusterConfigsArea;
-  readonly groupConfigs: GroupConfigsArea;
-  readonly clientMetricsConfigs: ClientMetricsConfigsArea;
-  readonly accessTokens: AccessTokensArea;
-  readonly acls: AclsArea;
-  readonly scramUsers: ScramUsersArea;
-  readonly quotas: QuotasArea;
-  readonly backups: BackupsArea;
+  override readonly brokers: BrokersArea;
+  override readonly operations: OperationsArea;
+  override readonly topicConfigs: TopicConfigsArea;
+  override readonly accessTokens: AccessTokensArea;
+  override readonly acls: AclsArea;
+  override readonly backups: BackupsArea;
   readonly #calls: Calls;
 
   constructor(options: QuorateClientOptions) {
@@ -116,31 +94,19 @@ export class QuorateClient {
       token: options.token ?? null,
       readsOwnWrites: options.readYourWrites ?? false,
     });
+    super(calls);
     this.#calls = calls;
     this.cluster = new ClusterArea(calls);
-    this.registry = new RegistryArea(calls);
     this.gateway = new GatewayArea(calls);
     this.quorum = new QuorumArea(calls);
-    this.controllers = new ControllersArea(calls);
-    this.features = new FeaturesArea(calls);
     this.snapshots = new SnapshotsArea(calls);
     this.log = new LogArea(calls);
     this.history = new HistoryArea(calls);
     this.brokers = new BrokersArea(calls);
-    this.topics = new TopicsArea(calls);
-    this.partitions = new PartitionsArea(calls);
-    this.reassignments = new ReassignmentsArea(calls);
     this.operations = new OperationsArea(calls);
-    this.elections = new ElectionsArea(calls);
     this.topicConfigs = new TopicConfigsArea(calls);
-    this.brokerConfigs = new BrokerConfigsArea(calls);
-    this.clusterConfigs = new ClusterConfigsArea(calls);
-    this.groupConfigs = new GroupConfigsArea(calls);
-    this.clientMetricsConfigs = new ClientMetricsConfigsArea(calls);
     this.accessTokens = new AccessTokensArea(calls);
     this.acls = new AclsArea(calls);
-    this.scramUsers = new ScramUsersArea(calls);
-    this.quotas = new QuotasArea(calls);
     this.backups = new BackupsArea(calls);
   }
 

@@ -18,7 +18,7 @@ if (process.argv[2] === "pictures") {
     writeFileSync(new URL(`../docs/${name}`, import.meta.url), page);
   }
   for (const [name, source] of Object.entries(clientSource())) {
-    writeFileSync(new URL(`../client/generated/${name}`, import.meta.url), source);
+    writeFileSync(new URL(`../client/${name}`, import.meta.url), source);
   }
   const { COMMAND_REFERENCE, commandReference } = await import("./command-reference.ts");
   writeFileSync(COMMAND_REFERENCE, commandReference());

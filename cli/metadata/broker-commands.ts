@@ -46,7 +46,7 @@ async function listBrokers(client: QuorateClient): Promise<Output> {
 async function describeBroker(client: QuorateClient, id: number): Promise<Output> {
   const { value } = await client.brokers.get(id, { includeHeartbeatAge: true });
   const { heartbeat_age_ms: ageMs = null, maintenance } = value;
-  const { brokers: counts } = (await client.brokers.countReplicas({ broker: id })).value;
+  const { brokers: counts } = (await client.brokers.countReplicas({ brokerId: id })).value;
   const lines = [
     `Broker          ${id}`,
     `State           ${brokerState(value)}`,

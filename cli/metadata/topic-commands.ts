@@ -1,7 +1,6 @@
 // `quorate topic`: lists, describes, creates, extends and deletes topics.
 
 import { type Command, Option } from "commander";
-import type { ListedPartitionState } from "../../client/areas/partitions.ts";
 import type { KafkaPartition, QuorateClient } from "../../client/quorate-client.ts";
 import { counted, factorText } from "../../client/sentences/words.ts";
 import { MAX_REPLICATION_FACTOR } from "../../src/state/partitions/placement.ts";
@@ -12,6 +11,8 @@ import { usageError } from "../command/exit-status.ts";
 import { changeOutput, listOutput, type Output } from "../command/output.ts";
 import { type PlanOptions, withPlanOptions } from "../operations/operation-options.ts";
 import { runPlan } from "../operations/run-plan.ts";
+
+type ListedPartitionState = Parameters<QuorateClient["partitions"]["listByState"]>[0];
 
 interface CreateOptions {
   readonly partitions?: number;

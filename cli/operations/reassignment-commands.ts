@@ -215,7 +215,7 @@ export async function startReassignment(
       `This lowers the replication factor of ${topic}/${partition} from ${before.length} to ${replicas.length}. Its replicas are ${before.join()}.`,
     );
   }
-  await client.reassignments.start({ topic, partition, replicas });
+  await client.reassignments.start(topic, partition, replicas);
   warnWithoutLeader(value);
   return changeOutput(
     `Reassigning ${topic}/${partition} to ${replicas.join()}. \`quorate reassignment list\` shows it until the new replicas are in the ISR.`,

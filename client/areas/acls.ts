@@ -5,7 +5,7 @@ import type { Listing } from "../calls/listing.ts";
 import type { AclFailures, KafkaAcl, KafkaAclList, KafkaAclsDeleted } from "../generated/types.ts";
 import type { ApiResponse } from "../http/api-response.ts";
 import type { ListOptions, WriteOptions } from "../http/call-options.ts";
-import { Area } from "./area.ts";
+import { AclsEndpoints } from "./generated.ts";
 
 /** An access control entry. */
 export type AclEntry = Omit<KafkaAcl, "kind" | "metadata" | "cluster_id">;
@@ -17,13 +17,9 @@ export type AclFilter = { readonly [N in keyof AclEntry]?: AclEntry[N] | undefin
 export type AclDeletion = AclFilter &
   Pick<AclEntry, "resource_type" | "pattern_type" | "operation" | "permission">;
 
-export class AclsArea extends Area {
+export class AclsArea extends AclsEndpoints {
   search(filter: AclFilter = {}, options: ListOptions = {}): Listing<KafkaAclList> {
     return this.calls.list("searchAcls", { query: { ...filter } }, options);
-  }
-
-  create(acl: AclEntry, options: WriteOptions = {}): Promise<ApiResponse<null>> {
-    return this.calls.call("createAcl", { body: acl }, options);
   }
 
   /** Creates several ACLs. The value contains the failures; it is empty when all were created. */

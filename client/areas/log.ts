@@ -2,17 +2,11 @@
 
 import { type ImageItem, imageLines } from "../calls/image-lines.ts";
 import { followLog } from "../calls/log-feed.ts";
-import type {
-  KafkaLogBatch,
-  KafkaLogTimeline,
-  KafkaMetadataRecordList,
-  LogRecord,
-  LogRecordType,
-} from "../generated/types.ts";
+import type { KafkaMetadataRecordList, LogRecord, LogRecordType } from "../generated/types.ts";
 import { type ApiResponse, integerHeader } from "../http/api-response.ts";
 import type { CallOptions, ReadOptions } from "../http/call-options.ts";
-import type { RequestParts } from "../http/operation.ts";
-import { Area } from "./area.ts";
+import type { RequestParts } from "../http/endpoint.ts";
+import { LogEndpoints } from "./generated.ts";
 
 /** A part of the log in its binary format. */
 export interface RawLog {
@@ -53,26 +47,12 @@ export interface LogOptions<T extends LogRecordType> extends LogPosition, LogFil
   readonly maxRecords?: number | undefined;
 }
 
-export interface BatchOptions extends CallOptions {
-  readonly offset?: number | undefined;
-  /** Not with `offset`. */
-  readonly timestampMs?: number | undefined;
-}
-
-export interface TimelineOptions extends CallOptions {
-  /** The first and the last offset. Default: the whole log. */
-  readonly from?: number | undefined;
-  readonly to?: number | undefined;
-  /** From 2 to 200, which is the default. */
-  readonly samples?: number | undefined;
-}
-
 export interface FeedOptions<T extends LogRecordType> extends CallOptions, LogFilter<T> {
   /** The first offset. Default: the end of the log. */
   readonly from?: number | undefined;
 }
 
-export class LogArea extends Area {
+export class LogArea extends LogEndpoints {
   /** Committed records. Continue at `next_offset`. */
   read<T extends LogRecordType = LogRecordType>(
     options: LogOptions<T> = {},
@@ -93,26 +73,6 @@ export class LogArea extends Area {
     );
     // The gateway applies the filter.
     return page as Promise<ApiResponse<LogPage<T>>>;
-  }
-
-  /** The batch with an offset, the last one up to a time, or else the newest. Its `at_offset` is a valid `atOffset`. */
-  batch({
-    offset,
-    timestampMs,
-    ...options
-  }: BatchOptions = {}): Promise<ApiResponse<KafkaLogBatch>> {
-    const query = { offset, timestamp_ms: timestampMs };
-    return this.calls.call("findLogBatch", { query }, options);
-  }
-
-  /** Batches at evenly spaced offsets, with their times. */
-  timeline({
-    from,
-    to,
-    samples,
-    ...options
-  }: TimelineOptions = {}): Promise<ApiResponse<KafkaLogTimeline>> {
-    return this.calls.call("getLogTimeline", { query: { from, to, samples } }, options);
   }
 
   /** Complete record batches. Concatenated from the start of the log on, they are a log segment that Kafka's tools can read. */

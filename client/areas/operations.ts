@@ -8,7 +8,7 @@ import type {
 } from "../generated/types.ts";
 import { type ApiResponse, mapValue } from "../http/api-response.ts";
 import type { CallOptions, ListOptions, ReadOptions } from "../http/call-options.ts";
-import { Area } from "./area.ts";
+import { OperationsEndpoints } from "./generated.ts";
 
 export type PlanGoal =
   | { readonly goal: "decommission"; readonly broker_ids: readonly number[] }
@@ -23,7 +23,7 @@ export type PlanGoal =
 const PLAN_WAIT_MS = 60_000;
 const UUID_BYTES = 16;
 
-export class OperationsArea extends Area {
+export class OperationsArea extends OperationsEndpoints {
   /** The moves that reach a goal. Each page also has the summary of the plan. Changes nothing. */
   plan(goal: PlanGoal, options: ListOptions = {}): Listing<KafkaReassignmentPlan> {
     const query =
@@ -46,29 +46,6 @@ export class OperationsArea extends Area {
     return mapValue(
       await this.calls.call("listOperations", {}, options),
       ({ data }) => data[0] ?? null,
-    );
-  }
-
-  /** Lets the moves in progress finish, and starts no further one. */
-  pause(options: CallOptions = {}): Promise<ApiResponse<KafkaOperation>> {
-    return this.calls.call("pauseOperation", {}, options);
-  }
-
-  resume(options: CallOptions = {}): Promise<ApiResponse<KafkaOperation>> {
-    return this.calls.call("resumeOperation", {}, options);
-  }
-
-  /** Reverts the moves in progress where that is safe. Finished moves stay. */
-  cancel(options: CallOptions = {}): Promise<ApiResponse<KafkaOperation>> {
-    return this.calls.call("cancelOperation", {}, options);
-  }
-
-  /** Sets the replication throttle of each broker; 0 for none. */
-  setRate(bytesPerSecond: number, options: CallOptions = {}): Promise<ApiResponse<KafkaOperation>> {
-    return this.calls.call(
-      "throttleOperation",
-      { body: { rate_bytes_per_second: bytesPerSecond } },
-      options,
     );
   }
 }

@@ -1,21 +1,13 @@
-/** The snapshots of the active controller. */
-
-import type { Listing } from "../calls/listing.ts";
-import type { KafkaSnapshot, KafkaSnapshotList } from "../generated/types.ts";
+import type { KafkaSnapshot } from "../generated/types.ts";
 import { type ApiResponse, integerHeader } from "../http/api-response.ts";
 import { chunksOf } from "../http/body.ts";
 import type { CallOptions } from "../http/call-options.ts";
 import { QuorateError } from "../http/quorate-error.ts";
-import { Area } from "./area.ts";
+import { SnapshotsEndpoints } from "./generated.ts";
 
 const MAX_SILENCE_MS = 30_000;
 
-export class SnapshotsArea extends Area {
-  /** Oldest first, including the last deleted ones. `first()` also has the start of the log and the brokers that are ahead. */
-  list(options: CallOptions = {}): Listing<KafkaSnapshotList> {
-    return this.calls.list("listSnapshots", {}, options);
-  }
-
+export class SnapshotsArea extends SnapshotsEndpoints {
   /** Creates a snapshot with all committed records, and waits until it is complete. `timeoutMs` applies to each request. */
   async create(options: CallOptions = {}): Promise<ApiResponse<KafkaSnapshot>> {
     let endOffset: number | undefined;

@@ -1,4 +1,4 @@
-/** Calls operations for the areas of the client: adds the cluster id, idempotency key and offsets, and parses responses. */
+/** Calls endpoints for the areas of the client: adds the cluster id, idempotency key and offsets, and parses responses. */
 
 import { type ApiResponse, mapValue } from "../http/api-response.ts";
 import type {
@@ -9,13 +9,13 @@ import type {
   ReadOptions,
 } from "../http/call-options.ts";
 import { clusterParameter } from "../http/cluster-path.ts";
-import type { RequestParts } from "../http/operation.ts";
+import type { RequestParts } from "../http/endpoint.ts";
 import { invalidResponse, QuorateError } from "../http/quorate-error.ts";
 import type { OpenResponse, Transport } from "../http/transport.ts";
+import { type EndpointId, endpointOf, type ListId, type Responses } from "./endpoints.ts";
 import { Listing } from "./listing.ts";
-import { type ListId, type OperationId, operationOf, type Responses } from "./operations.ts";
 
-type OperationOptions = ConditionalReadOptions & ConditionalWriteOptions;
+type EndpointOptions = ConditionalReadOptions & ConditionalWriteOptions;
 
 const KEY_BYTES = 16;
 /** A quorum with Apache controllers refuses idempotency keys. */
@@ -46,21 +46,21 @@ export class Calls {
     this.#readsOwnWrites = options.readsOwnWrites;
   }
 
-  /** Calls an operation whose response is JSON or empty. */
-  call<I extends OperationId>(
+  /** Calls an endpoint whose response is JSON or empty. */
+  call<I extends EndpointId>(
     id: I,
     input: RequestParts = {},
-    options: OperationOptions = {},
+    options: EndpointOptions = {},
   ): Promise<ApiResponse<Responses[I]>> {
     return this.#call(id, input, { options, take: jsonOf<Responses[I]> });
   }
 
-  text(id: OperationId, options: CallOptions): Promise<ApiResponse<string>> {
-    return this.#call(id, {}, { options, take: (response) => response.text() });
+  text(id: EndpointId, input: RequestParts, options: CallOptions): Promise<ApiResponse<string>> {
+    return this.#call(id, input, { options, take: (response) => response.text() });
   }
 
   bytes<T>(
-    id: OperationId,
+    id: EndpointId,
     input: RequestParts,
     options: CallOptions,
     take: (response: Response) => Promise<T>,
@@ -93,10 +93,10 @@ export class Calls {
     }
   }
 
-  /** Calls an operation whose response is a stream. */
-  async open(id: OperationId, input: RequestParts, options: ReadOptions): Promise<OpenResponse> {
+  /** Calls an endpoint whose response is a stream. */
+  async open(id: EndpointId, input: RequestParts, options: ReadOptions): Promise<OpenResponse> {
     const full = await this.#complete(id, input, options);
-    return this.#transport.open(operationOf(id), full, options);
+    return this.#transport.open(endpointOf(id), full, options);
   }
 
   baseUrl(): Promise<string> {
@@ -112,22 +112,22 @@ export class Calls {
   }
 
   async #call<T>(
-    id: OperationId,
+    id: EndpointId,
     input: RequestParts,
-    { options, take }: { options: OperationOptions; take: (response: Response) => Promise<T> },
+    { options, take }: { options: EndpointOptions; take: (response: Response) => Promise<T> },
   ): Promise<ApiResponse<T>> {
-    const operation = operationOf(id);
+    const endpoint = endpointOf(id);
     const full = await this.#complete(id, input, options);
-    const response = await this.#transport.call(operation, full, options, take).catch((error) => {
+    const response = await this.#transport.call(endpoint, full, options, take).catch((error) => {
       const isKeyRefused = error instanceof QuorateError && error.errorCode === KEY_UNSUPPORTED;
       if (!isKeyRefused || error.isOutcomeUnknown || options.idempotencyKey !== undefined)
         throw error;
       // Without a key, a change must not be repeated after an error that leaves its outcome open.
       const { "Idempotency-Key": _, ...headers } = full.headers ?? {};
-      const once = { ...operation, retryOn: "throttled" } as const;
+      const once = { ...endpoint, retryOn: "throttled" } as const;
       return this.#transport.call(once, { ...full, headers }, options, take);
     });
-    if (operation.method !== "GET" && response.offset !== null) {
+    if (endpoint.method !== "GET" && response.offset !== null) {
       this.#writtenOffset = Math.max(this.#writtenOffset ?? 0, response.offset);
     }
     return response;
@@ -135,25 +135,25 @@ export class Calls {
 
   /** Adds the common parts of a request. The idempotency key is created here, so that all attempts share it. */
   async #complete(
-    id: OperationId,
+    id: EndpointId,
     input: RequestParts,
-    options: OperationOptions,
+    options: EndpointOptions,
   ): Promise<RequestParts> {
-    const operation = operationOf(id);
-    const isOfCluster = operation.path.includes("{cluster_id}");
+    const endpoint = endpointOf(id);
+    const isOfCluster = endpoint.path.includes("{cluster_id}");
     const cluster = isOfCluster
       ? { cluster_id: clusterParameter(await this.clusterId(options)) }
       : {};
     // Each success with a key is stored in the log. Heartbeats are frequent, and safe to repeat.
     const isKeyed = id !== "sendHeartbeat" || options.idempotencyKey !== undefined;
     const key =
-      operation.takesKey && isKeyed
+      endpoint.takesKey && isKeyed
         ? { "Idempotency-Key": options.idempotencyKey ?? newKey() }
         : undefined;
     const { ifMatch, ifNoneMatch } = options;
     const guard = ifMatch === undefined ? undefined : { "If-Match": ifMatch };
     const known = ifNoneMatch === undefined ? undefined : { "If-None-Match": ifNoneMatch };
-    const offsets = operation.takesOffset ? this.#offsets(options) : undefined;
+    const offsets = endpoint.takesOffset ? this.#offsets(options) : undefined;
     return {
       ...input,
       params: { ...cluster, ...input.params },

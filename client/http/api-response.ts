@@ -1,4 +1,4 @@
-/** The response of an operation: its body, and the position in the log at which it is valid. */
+/** The response of an endpoint: its body, and the position in the log at which it is valid. */
 
 export interface ApiResponse<T> {
   readonly value: T;

@@ -5,7 +5,7 @@ import { Addresses, type Fetch } from "./addresses.ts";
 import { type ApiResponse, apiResponseOf } from "./api-response.ts";
 import { backoffMs, sleep } from "./backoff.ts";
 import type { CallOptions } from "./call-options.ts";
-import type { Operation, RequestParts } from "./operation.ts";
+import type { Endpoint, RequestParts } from "./endpoint.ts";
 import { errorOf, invalidRequest, QuorateError, unreachable } from "./quorate-error.ts";
 
 interface TransportOptions {
@@ -15,7 +15,7 @@ interface TransportOptions {
   readonly fetch: Fetch;
   /** The time for all attempts of a call. */
   readonly timeoutMs: number;
-  /** The time for one attempt of an operation that is retried after any error. */
+  /** The time for one attempt of a call that is retried after any error. */
   readonly tryTimeoutMs: number;
   readonly maxTries: number;
 }
@@ -33,7 +33,7 @@ type Outcome<T> =
   | { readonly error: QuorateError; readonly isSent: boolean };
 
 interface Request {
-  readonly operation: Operation;
+  readonly endpoint: Endpoint;
   /** The path and the query. */
   readonly target: string;
   readonly init: RequestInit;
@@ -65,12 +65,12 @@ export class Transport {
 
   /** Makes a call. `take` reads the body; an error while reading counts as a failed attempt. */
   async call<T>(
-    operation: Operation,
+    endpoint: Endpoint,
     input: RequestParts,
     options: CallOptions,
     take: (response: Response) => Promise<T>,
   ): Promise<ApiResponse<T>> {
-    const request = this.#request(operation, input);
+    const request = this.#request(endpoint, input);
     return this.#withRetries(request, options, async ({ response, timer }) => {
       try {
         return apiResponseOf(response, await take(response));
@@ -81,13 +81,9 @@ export class Transport {
   }
 
   /** Makes a call whose body is a stream. Only `timeoutMs` limits the attempts. The caller must end the timer. */
-  async open(
-    operation: Operation,
-    input: RequestParts,
-    options: CallOptions,
-  ): Promise<OpenResponse> {
+  async open(endpoint: Endpoint, input: RequestParts, options: CallOptions): Promise<OpenResponse> {
     const stream = { maxTries: Number.POSITIVE_INFINITY, mustConfirm: true };
-    const request = { ...this.#request(operation, input), ...stream };
+    const request = { ...this.#request(endpoint, input), ...stream };
     return this.#withRetries(request, options, async (opened) => opened);
   }
 
@@ -113,7 +109,7 @@ export class Transport {
       const delayMs = Math.max(backoffMs(tries), error.retryAfterMs ?? 0);
       const isLate = performance.now() + delayMs >= deadlineMs;
       const isLast = tries >= request.maxTries || isLate;
-      if (isLast || (outcome.isSent && !mayRetry(request.operation, error))) throw error;
+      if (isLast || (outcome.isSent && !mayRetry(request.endpoint, error))) throw error;
       await sleep(delayMs, signal);
     }
   }
@@ -138,7 +134,7 @@ export class Transport {
   }
 
   async #attempt<T>(
-    { operation, target, init, waitMs }: Request,
+    { endpoint, target, init, waitMs }: Request,
     signal: AbortSignal | undefined,
     {
       base,
@@ -146,8 +142,8 @@ export class Transport {
       use,
     }: { base: string; leftMs: number; use: (opened: OpenResponse) => Promise<T> },
   ): Promise<Outcome<T>> {
-    const isChange = operation.method !== "GET";
-    const isRepeatable = operation.retryOn === "any-error";
+    const isChange = endpoint.method !== "GET";
+    const isRepeatable = endpoint.retryOn === "any-error";
     const timer = new AbortTimer(signal);
     timer.restart(isRepeatable ? Math.min(this.#options.tryTimeoutMs + waitMs, leftMs) : leftMs);
     try {
@@ -175,31 +171,31 @@ export class Transport {
   }
 
   /** Builds the request. Throws when it is invalid, which a retry would not change. */
-  #request(operation: Operation, input: RequestParts): Request {
+  #request(endpoint: Endpoint, input: RequestParts): Request {
     try {
-      return this.#build(operation, input);
+      return this.#build(endpoint, input);
     } catch (error) {
       if (error instanceof QuorateError) throw error;
       throw invalidRequest(error instanceof Error ? error.message : String(error), error);
     }
   }
 
-  #build(operation: Operation, input: RequestParts): Request {
+  #build(endpoint: Endpoint, input: RequestParts): Request {
     const headers = headersOf(input);
     if (this.#options.token !== null) headers.set("Authorization", `Bearer ${this.#options.token}`);
-    const init: RequestInit = { method: operation.method, headers };
+    const init: RequestInit = { method: endpoint.method, headers };
     if (input.body !== undefined) {
       headers.set("Content-Type", "application/json");
       init.body = JSON.stringify(input.body);
     }
-    const target = `${pathOf(operation, input)}${queryOf(input)}`;
-    const mustConfirm = operation.retryOn !== "any-error";
+    const target = `${pathOf(endpoint, input)}${queryOf(input)}`;
+    const mustConfirm = endpoint.retryOn !== "any-error";
     const { maxTries } = this.#options;
-    return { operation, target, init, waitMs: input.waitMs ?? 0, maxTries, mustConfirm };
+    return { endpoint, target, init, waitMs: input.waitMs ?? 0, maxTries, mustConfirm };
   }
 }
 
-function mayRetry({ retryOn }: Operation, { status }: QuorateError): boolean {
+function mayRetry({ retryOn }: Endpoint, { status }: QuorateError): boolean {
   if (status === THROTTLED) return true;
   if (status === UNAVAILABLE) return retryOn !== "throttled";
   return retryOn === "any-error" && (status === null || PROXY_ERRORS.includes(status));
@@ -212,7 +208,7 @@ function headersOf({ headers = {} }: RequestParts): Headers {
   return new Headers(headers);
 }
 
-function pathOf({ path }: Operation, { params = {} }: RequestParts): string {
+function pathOf({ path }: Endpoint, { params = {} }: RequestParts): string {
   return path.replaceAll(/\{(\w+)\}/g, (_, name: string) => {
     const text = String(params[name] ?? "");
     // URL normalization removes these segments, so the request would address another resource.

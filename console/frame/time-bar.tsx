@@ -39,7 +39,7 @@ export function stepToMark(direction: -1 | 1): Promise<void> {
 
 async function loadScale(span: number | undefined, { signal }: Read) {
   const from = span ? Math.max(0, newestOffset.peek() - span) : undefined;
-  const { value } = await api().log.timeline({ from, samples: 50, signal });
+  const { value } = await api().log.timeline({ from, samples: 50, signal }).first();
   oldestOffset.value = value.oldest_offset;
   return {
     start: Math.max(from ?? 0, historyStart(value)),

@@ -27,7 +27,7 @@ function startWrites(client: QuorateClient) {
     for (let count = 1; isRunning; count++) {
       const startMs = performance.now();
       const config = { name: "retention.ms", value: String(86_400_000 + count) };
-      await client.topicConfigs.set("messages", config);
+      await client.topicConfigs.set("messages", config.name, config.value);
       longestMs = Math.max(longestMs, performance.now() - startMs);
       await wait(50);
     }

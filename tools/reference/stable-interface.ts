@@ -2,7 +2,7 @@
 
 import { openApiDocument } from "../../workers/gateway/docs/openapi.ts";
 import { DEPLOYMENT_ROUTES } from "../../workers/registry/deployment-routes.ts";
-import type { Document } from "../client-source.ts";
+import type { Document } from "../openapi-types.ts";
 import { exampleMetrics } from "./example-scrape.ts";
 import { PROPERTY_NAMES } from "./properties-page.ts";
 

@@ -148,6 +148,7 @@ const list = route({
   method: "GET",
   path: CLUSTERS,
   operationId: "listRegisteredClusters",
+  client: "registry.list",
   summary: "List the clusters of the deployment, also the deleted ones",
   query: {
     page_size: v.optional(integerText(1, 1000, "The maximum number of items."), "1000"),
@@ -172,6 +173,7 @@ const get = route({
   ...OF_CLUSTER,
   method: "GET",
   operationId: "getRegisteredCluster",
+  client: "registry.get",
   summary: "Describe a cluster of the deployment",
   async handle({ context, params: { cluster_name: name } }) {
     const registry = registryOf(context.env as Env);
@@ -185,6 +187,7 @@ const register = route({
   ...OF_CHANGE,
   method: "PUT",
   operationId: "registerCluster",
+  client: "registry.register",
   summary: "Create empty controllers, as the target of a restore or an import",
   body: fields(SETTINGS),
   handle: ({ context, params, body }) =>
@@ -195,6 +198,7 @@ const update = route({
   ...OF_CHANGE,
   method: "PATCH",
   operationId: "updateCluster",
+  client: "registry.update",
   summary: "Replace the properties or the expiry of a cluster",
   description: "Other properties restart all its controllers. A null removes the expiry.",
   body: fields({
@@ -211,6 +215,7 @@ const remove = route({
   ...OF_CHANGE,
   method: "DELETE",
   operationId: "deleteCluster",
+  client: "registry.delete",
   summary: "Delete a cluster",
   description: "Its controllers stop at once. Their storage is removed after the grace period.",
   query: { purge: v.optional(booleanText("Remove the storage now, and free the name."), "false") },
@@ -223,6 +228,7 @@ const undelete = route({
   method: "POST",
   path: `${CLUSTER}/undelete`,
   operationId: "undeleteCluster",
+  client: "registry.undelete",
   summary: "Bring a deleted cluster back, without an expiry",
   handle: ({ context, params }) => respond(context, params.cluster_name, { kind: "undelete" }),
 });

@@ -46,6 +46,6 @@ export async function createDemoMetadata(
   await client.topicConfigs.alterMany({
     data: [{ topic_name: "orders", configs: [{ name: "retention.ms", value: "2592000000" }] }],
   });
-  await client.reassignments.start({ topic: "shipments", partition: 1, replicas: [13, 12] });
+  await client.reassignments.start("shipments", 1, [13, 12]);
   await alterIsr({ ...(await client.partitions.get("orders", 3)).value, isr: [12, 13] });
 }

@@ -34,7 +34,7 @@ async function startFollower(bootstrap: string): Promise<Follower> {
 /** Returns the end of the log after the change. */
 async function changeConfig({ baseUrl: url }: HostedController, value: string): Promise<number> {
   const { clusterConfigs } = new QuorateClient({ url });
-  const { offset } = await clusterConfigs.set({ name: "log.retention.ms", value });
+  const { offset } = await clusterConfigs.set("log.retention.ms", value);
   return offset! + 1;
 }
 

@@ -92,7 +92,7 @@ test("the client and the command line continue at another address while a contro
   const ids = [leaderId, ...[1, 2, 3].filter((id) => id !== leaderId)];
   const url = ids.map((id) => quorate.controller(id).baseUrl).join();
   const client = new QuorateClient({ url });
-  const { offset } = await client.topicConfigs.set("t-0", { name: "retention.ms", value: "1" });
+  const { offset } = await client.topicConfigs.set("t-0", "retention.ms", "1");
   const feed = client.log.feed({ from: (offset ?? 0) + 1, types: ["REMOVE_TOPIC_RECORD"] });
   await client.topics.delete("t-1");
   const before = await feed.next();

@@ -87,10 +87,7 @@ async function until(isSo: () => boolean): Promise<void> {
 
 /** Makes a change and returns its offset. */
 async function change(value: number): Promise<number> {
-  const { offset } = await admin.clusterConfigs.set({
-    name: "log.retention.ms",
-    value: String(value),
-  });
+  const { offset } = await admin.clusterConfigs.set("log.retention.ms", String(value));
   return offset ?? Number.NaN;
 }
 

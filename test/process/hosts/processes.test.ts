@@ -26,7 +26,7 @@ function events(name: string) {
 }
 
 async function setRetention(gatewayId: number, value: string): Promise<void> {
-  await quorate.client(gatewayId).clusterConfigs.set({ name: "log.retention.ms", value });
+  await quorate.client(gatewayId).clusterConfigs.set("log.retention.ms", value);
 }
 
 async function retention(gatewayId: number): Promise<string | null> {

@@ -60,7 +60,7 @@ test("a follower relays requests for tokens, and the hash of a token does not au
   const relayed = { brokerPrincipal: "User:ANONYMOUS", brokerHost: "127.0.0.1" };
   await leader.waitFor("audit", { request: "CreateAccessToken", outcome: "changed", ...relayed });
   const alice = new QuorateClient({ url, token: made.access_token });
-  await alice.clusterConfigs.set({ name: "log.retention.ms", value: "1" });
+  await alice.clusterConfigs.set("log.retention.ms", "1");
   await leader.waitFor("audit", { principal: "User:alice", outcome: "changed", ...relayed });
   expect(await alice.brokers.list().all()).toEqual([]);
 
@@ -84,9 +84,9 @@ test("three controllers elect a leader, serve HTTP at a follower, and survive ki
   const retention = async () => (await client.clusterConfigs.get("log.retention.ms")).value.value;
 
   // A read that waits for records shares its connection with the change that ends its wait.
-  const { offset } = await client.clusterConfigs.set({ name: "log.retention.ms", value: "1000" });
+  const { offset } = await client.clusterConfigs.set("log.retention.ms", "1000");
   const waiting = client.log.read({ offset: offset! + 1, waitMs: 30_000 });
-  await client.clusterConfigs.set({ name: "log.retention.ms", value: "2000" });
+  await client.clusterConfigs.set("log.retention.ms", "2000");
   expect((await waiting).value.data[0]).toMatchObject({ offset: offset! + 1 });
   expect(await retention()).toBe("2000");
   const members = await client.quorum.listMembers().all();
@@ -96,7 +96,7 @@ test("three controllers elect a leader, serve HTTP at a follower, and survive ki
 
   follower.lines = [];
   await leader.stop("SIGKILL");
-  await client.clusterConfigs.set({ name: "log.retention.ms", value: "3000" });
+  await client.clusterConfigs.set("log.retention.ms", "3000");
   expect((await client.quorum.get()).value.leader_id).not.toBe(leaderId);
   const peer = { peerId: leaderId, address: `127.0.0.1:${leader.port}` };
   await follower.waitFor("peer-failed", { ...peer, cause: "unreachable" });
@@ -104,7 +104,7 @@ test("three controllers elect a leader, serve HTTP at a follower, and survive ki
   await leader.start();
   await follower.waitFor("peer-restored", peer);
   const restarted = new QuorateClient({ url: leader.baseUrl });
-  await restarted.clusterConfigs.set({ name: "log.retention.ms", value: "4000" });
+  await restarted.clusterConfigs.set("log.retention.ms", "4000");
   expect(await retention()).toBe("4000");
   expect(
     follower.events("peer-failed").filter(({ cause }) => cause === "unreachable"),

@@ -79,8 +79,5 @@ export async function backupBytes({ backups }: QuorateClient): Promise<number> {
 
 /** Writes one batch. */
 export async function change(client: QuorateClient): Promise<void> {
-  await client.groupConfigs.set(crypto.randomUUID(), {
-    name: "consumer.session.timeout.ms",
-    value: "50000",
-  });
+  await client.groupConfigs.set(crypto.randomUUID(), "consumer.session.timeout.ms", "50000");
 }

@@ -34,7 +34,7 @@ test("a voter of a static quorum with SASL_SSL recovers a lost database from the
   });
   onTestFinished(quorum.close);
   const [lost] = quorum.controllers;
-  await configsAt(lost).set({ name: RETENTION, value: "1000" });
+  await configsAt(lost).set(RETENTION, "1000");
   await lost.stop();
   rmSync(join(lost.directory, "quorate"), { recursive: true });
 
@@ -58,7 +58,7 @@ test("an observer with a client certificate finds the leader through a bootstrap
   const [voter] = quorum.controllers;
   const observer = await startObserver(quorum, properties);
   await observer.waitFor("role-changed", { role: "follower", leaderId: 1 });
-  await configsAt(observer).set({ name: RETENTION, value: "1000" });
+  await configsAt(observer).set(RETENTION, "1000");
   expect((await configsAt(voter).get(RETENTION)).value.value).toBe("1000");
   expect(observer.events("peer-failed")).toEqual([]);
 });

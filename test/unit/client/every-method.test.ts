@@ -1,7 +1,7 @@
 /** Calls every method of the client against the gateway and complete controllers. */
 import { beforeAll, expect, test } from "vitest";
 import type { AclDeletion } from "../../../client/areas/acls.ts";
-import { ENDPOINTS } from "../../../client/generated/operations.ts";
+import { ENDPOINTS } from "../../../client/generated/endpoints.ts";
 import { RESTORE } from "../gateway/every-operation.ts";
 import { LiveGateway, WITH_AUTHORIZER } from "../gateway/live-gateway.ts";
 import { type LiveClient, liveClient, operationOf } from "./live-client.ts";
@@ -14,7 +14,7 @@ const ACL = {
   host: "*",
   operation: "READ",
   permission: "ALLOW",
-};
+} as const;
 const EVERY_ACL: AclDeletion = {
   resource_type: "ANY",
   pattern_type: "ANY",
@@ -83,7 +83,7 @@ test("the client registers, lists and unregisters brokers and sends heartbeats",
     expect((await brokers.heartbeat(broker_id, beat)).value.is_fenced).toBe(false);
   }
   expect((await brokers.checkStop({ brokers: [102, 103] })).value.is_ok).toBe(true);
-  expect((await brokers.countReplicas({ broker: 103 })).value.brokers).toMatchObject([
+  expect((await brokers.countReplicas({ brokerId: 103 })).value.brokers).toMatchObject([
     { replicas: 0 },
   ]);
   expect((await brokers.enableMaintenance(103, { holder: "h" })).value.maintenance?.state).toBe(
@@ -124,14 +124,13 @@ test("the client creates, changes and deletes topics, and reads partitions and r
   expect(indices).toEqual([0, 1, 2, 3, 4]);
   expect((await partitions.get("orders", 1)).value.leader_id).toBe(102);
   expect(await partitions.listReplicas("orders", 0).all()).toMatchObject([{ broker_id: 101 }]);
-  const replica = { topic: "orders", partition: 0, broker: 101 };
-  expect((await partitions.getReplica(replica)).value.is_leader).toBe(true);
+  expect((await partitions.getReplica("orders", 0, 101)).value.is_leader).toBe(true);
   expect((await brokers.listReplicas(102).all()).length).toBeGreaterThan(0);
 });
 
 test("the client starts and cancels reassignments and elects leaders", async () => {
   const { reassignments, elections } = live.client;
-  await reassignments.start({ topic: "orders", partition: 0, replicas: [101, 102] });
+  await reassignments.start("orders", 0, [101, 102]);
   const moving = { topic_name: "orders", partition_id: 0, adding_replicas: [102] };
   expect(await reassignments.list().all()).toMatchObject([moving]);
   expect(await reassignments.listOfTopic("orders").all()).toMatchObject([moving]);
@@ -174,7 +173,7 @@ test("the client plans, starts and controls operations", async () => {
 test("the client reads, sets, resets and alters topic configs", async () => {
   const { topicConfigs } = live.client;
   const { etag } = await topicConfigs.list("orders").first();
-  await topicConfigs.set("orders", RETENTION, { ifMatch: etag ?? "" });
+  await topicConfigs.set("orders", RETENTION.name, RETENTION.value, { ifMatch: etag ?? "" });
   expect((await topicConfigs.get("orders", "retention.ms")).value.value).toBe("1000");
   const late = topicConfigs.reset("orders", "retention.ms", { ifMatch: etag ?? "" });
   await expect(late).rejects.toMatchObject({ status: 412, errorCode: 41201 });
@@ -193,21 +192,21 @@ test("the client reads, sets, resets and alters topic configs", async () => {
 
 test("the client reads and changes the configs of brokers, groups and client metrics", async () => {
   const { brokerConfigs, clusterConfigs, groupConfigs, clientMetricsConfigs } = live.client;
-  await brokerConfigs.set(101, LOG_RETENTION);
+  await brokerConfigs.set(101, LOG_RETENTION.name, LOG_RETENTION.value);
   expect(await brokerConfigs.list(101).all()).toMatchObject([LOG_RETENTION]);
   expect((await brokerConfigs.get(101, "log.retention.ms")).value).toMatchObject(LOG_RETENTION);
   expect(await brokerConfigs.listAll().all()).toMatchObject([{ broker_id: 101 }]);
   await brokerConfigs.reset(101, "log.retention.ms");
   await brokerConfigs.alter(101, { data: [LOG_RETENTION] });
 
-  await clusterConfigs.set(LOG_RETENTION);
+  await clusterConfigs.set(LOG_RETENTION.name, LOG_RETENTION.value);
   expect(await clusterConfigs.list().all()).toMatchObject([LOG_RETENTION]);
   expect((await clusterConfigs.get("log.retention.ms")).value).toMatchObject(LOG_RETENTION);
   await clusterConfigs.reset("log.retention.ms");
   await clusterConfigs.alter({ data: [LOG_RETENTION] });
 
   const timeout = { name: "consumer.session.timeout.ms", value: "46000" };
-  await groupConfigs.set("g", timeout);
+  await groupConfigs.set("g", timeout.name, timeout.value);
   expect(await groupConfigs.listGroups().all()).toMatchObject([{ group_id: "g" }]);
   expect((await groupConfigs.get("g", timeout.name)).value).toMatchObject(timeout);
   expect(await groupConfigs.list("g").all()).toContainEqual(expect.objectContaining(timeout));
@@ -215,7 +214,7 @@ test("the client reads and changes the configs of brokers, groups and client met
   await groupConfigs.alter("g", { data: [timeout] });
 
   const interval = { name: "interval.ms", value: "1000" };
-  await clientMetricsConfigs.set("s", interval);
+  await clientMetricsConfigs.set("s", interval.name, interval.value);
   expect(await clientMetricsConfigs.listSubscriptions().all()).toMatchObject([
     { subscription_name: "s" },
   ]);
@@ -238,13 +237,13 @@ test("the client manages ACLs, SCRAM credentials and quotas", async () => {
   expect(await acls.search({ principal: "User:alice" }, { pageSize: 1 }).all()).toHaveLength(3);
   expect((await acls.delete(EVERY_ACL)).value.data).toHaveLength(3);
 
-  const user = { user: "alice", mechanism: "SCRAM-SHA-256" } as const;
-  await scramUsers.set(user, { password: "p" });
+  const user = ["alice", "SCRAM-SHA-256"] as const;
+  await scramUsers.set(...user, { password: "p" });
   const credential = { user_name: "alice", mechanism: "SCRAM-SHA-256", iterations: 8192 };
   expect(await scramUsers.list().all()).toMatchObject([credential]);
   expect(await scramUsers.listOfUser("alice").all()).toMatchObject([credential]);
-  expect((await scramUsers.get(user)).value).toMatchObject(credential);
-  await scramUsers.delete(user);
+  expect((await scramUsers.get(...user)).value).toMatchObject(credential);
+  await scramUsers.delete(...user);
 
   const rate = { name: "producer_byte_rate", value: 1024 };
   await quotas.alter({ entity: { user: null }, quotas: [rate] });
@@ -338,7 +337,7 @@ test("the client reads counts, elections, history and differences", async () => 
   expect((await quorum.diagnostics()).value.voters).toHaveLength(3);
   expect(await quorum.listVoterSets().all()).toMatchObject([{ offset: 2 }]);
   expect(await quorum.listElections().all()).toMatchObject([{ offset: 0 }]);
-  expect((await log.timeline({ samples: 2 })).value.data).toHaveLength(2);
+  expect((await log.timeline({ samples: 2 }).first()).value.data).toHaveLength(2);
   const { base_offset } = (await log.batch({ offset: createdOffset })).value;
   const changes = await history.diff(base_offset - 1, createdOffset, { types: ["TOPIC"] }).all();
   expect(changes).toMatchObject([{ change: "ADDED", after: { topic_name: "orders" } }]);
@@ -361,7 +360,7 @@ test("the client downloads a backup, and cannot restore over an existing cluster
   await expect(backups.finishRestore("a", RESTORE)).rejects.toMatchObject(conflict);
 });
 
-test("the client has a method for every operation that controllers serve", () => {
+test("the client has a method for every endpoint that controllers serve", () => {
   const asked = new Set(live.sent.map(operationOf));
   // `test/process/clusters` calls those of the registry.
   const served = Object.entries(ENDPOINTS).filter(([, { path }]) => !path.startsWith("/registry/"));

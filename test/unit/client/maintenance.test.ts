@@ -75,7 +75,7 @@ test("two brokers are not both reserved if a running reassignment is about to ma
   const cluster = await RestartCluster.start();
   const { brokers, reassignments } = cluster.client;
   await cluster.register(14);
-  await reassignments.start({ topic: "orders", partition: 0, replicas: [11, 12, 14] });
+  await reassignments.start("orders", 0, [11, 12, 14]);
   await brokers.enableMaintenance(14, { holder: "first" });
   await expect(brokers.enableMaintenance(12, { holder: "second" })).rejects.toMatchObject(
     conflict("offline (0) or below min ISR (1)"),
@@ -86,7 +86,7 @@ test("a broker must not stop while it is about to get the only replica of a part
   const cluster = await RestartCluster.start();
   const { brokers, reassignments } = cluster.client;
   await cluster.createTopic("single", 1, [11]);
-  await reassignments.start({ topic: "single", partition: 0, replicas: [12] });
+  await reassignments.start("single", 0, [12]);
   expect((await brokers.checkStop({ brokers: [12] })).value.partitions).toMatchObject([
     { topic_name: "single", effect: "offline", is_unavoidable: true },
   ]);

@@ -41,9 +41,9 @@ test("a topic shows the range of its replication factors, without replicas that 
     topic_name: "t",
     replicas_assignments: { 0: [11, 12], 1: [11, 12] },
   });
-  await client.reassignments.start({ topic: "t", partition: 0, replicas: [11, 13] });
+  await client.reassignments.start("t", 0, [11, 13]);
   expect((await listTopics(client)).value).toMatchObject([{ replication_factors: [2] }]);
-  await client.reassignments.start({ topic: "t", partition: 1, replicas: [11] });
+  await client.reassignments.start("t", 1, [11]);
   expect((await listTopics(client)).lines[1]).toMatch(/^t +2 +1 to 2 /);
 });
 

@@ -31,7 +31,7 @@ test("the client sends minOffset and atOffset with reads, and ifMatch with chang
   const { topics, topicConfigs } = gateway.client();
   await topics.get("t", { minOffset: 5 });
   await topics.get("t", { atOffset: 6 });
-  await topicConfigs.set("t", { name: "a", value: "b" }, { ifMatch: '"abc"' });
+  await topicConfigs.set("t", "a", "b", { ifMatch: '"abc"' });
   const [min, at, set] = gateway.seen;
   expect(min?.target).toBe("/kafka/v3/clusters/cluster-1/topics/t?min_offset=5");
   expect(at?.target).toBe("/kafka/v3/clusters/cluster-1/topics/t?at_offset=6");

@@ -121,8 +121,7 @@ test("lists, counts and metrics agree on min ISR, also during reassignments and 
   const { client } = cluster;
   await cluster.createTopic("single", 2, [11], [12]);
   await cluster.createTopic("pair", 2, [11, 12]);
-  for (const topic of ["single", "pair"])
-    await client.reassignments.start({ topic, partition: 0, replicas: [11, 13] });
+  for (const topic of ["single", "pair"]) await client.reassignments.start(topic, 0, [11, 13]);
   cluster.setIsr("pair", 0, [11]);
   cluster.setIsr("orders", 1, [12, 11]);
   async function expectState(state: "at_min_isr" | "under_min_isr", names: readonly string[]) {

@@ -72,7 +72,7 @@ test("ten topics that are created in a row fold into one event", async () => {
 test("an unclean election is critical, and is named as the cause of the leader", async () => {
   const { client } = live;
   const events = await eventsOf(async () => {
-    await client.reassignments.start({ topic: "solo", partition: 0, replicas: [101, 102] });
+    await client.reassignments.start("solo", 0, [101, 102]);
     await client.elections.elect({ election_type: "UNCLEAN" });
   });
   expect(events).toEqual([

@@ -35,6 +35,7 @@ const download = route({
   method: "GET",
   path: `${CLUSTER}/backup`,
   operationId: "downloadBackup",
+  client: null,
   tag: "Backup",
   summary: "Download a backup",
   description:
@@ -55,6 +56,7 @@ const downloadCopy = route({
   method: "GET",
   path: `${CLUSTER}/quorum/members/{controller_id}/copy`,
   operationId: "downloadControllerCopy",
+  client: null,
   tag: "Backup",
   summary: "Download the log of one voter of a quorum without a leader",
   description:
@@ -97,6 +99,7 @@ const describe = route({
   method: "GET",
   path: RESTORE,
   operationId: "getRestore",
+  client: "backups.getRestore",
   summary: "Check whether a restore can begin or continue",
   description: "Takes the bootstrap token. Returns 409 if the deployment has another cluster.",
   params,
@@ -118,6 +121,7 @@ const upload = route({
   method: "PUT",
   path: `${RESTORE}/parts/{position}`,
   operationId: "uploadRestorePart",
+  client: "backups.uploadPart",
   summary: "Upload a part of the snapshot to restore",
   description:
     "Takes the bootstrap token. Send the checkpoint file of a backup in order, in parts of at most 750 KiB. A controller that restarts loses its parts: begin again at position 0.",
@@ -158,6 +162,7 @@ const finish = route({
   method: "PUT",
   path: RESTORE,
   operationId: "finishRestore",
+  client: "backups.finishRestore",
   summary: "Create the cluster from the uploaded snapshot",
   description:
     "Takes the bootstrap token. Formats all controllers, with new directory ids and a higher epoch. It does not check the records of the snapshot or compare them with brokers, as `quorate restore` does. A repeated request returns the same response, but no access token that was revoked.",

@@ -49,6 +49,7 @@ const listOfAll = route({
   method: "GET",
   path: `${BROKERS}/-/configs`,
   operationId: "listAllBrokerConfigs",
+  client: "brokerConfigs.listAll",
   tag: "Configs",
   summary: "List the dynamic configs of all brokers",
   query: { ...pageQuery(100), ...consistencyQuery },

@@ -19,6 +19,7 @@ const getCounts = route({
   method: "GET",
   path: `${CLUSTER}/counts`,
   operationId: "getCounts",
+  client: "cluster.counts",
   tag: "Cluster",
   summary: "Count brokers, topics and partitions by state",
   query: {
@@ -85,6 +86,7 @@ const getReplicaCounts = route({
   method: "GET",
   path: `${CLUSTER}/replica-counts`,
   operationId: "getReplicaCounts",
+  client: "brokers.countReplicas",
   tag: "Brokers",
   summary: "Count the replicas and leaderships of brokers",
   description: "Reads every partition, or with broker_id those of one broker.",
@@ -133,6 +135,7 @@ const listByState = route({
   method: "GET",
   path: `${CLUSTER}/partitions`,
   operationId: "listPartitionsByState",
+  client: "partitions.listByState",
   tag: "Topics",
   summary: "List the partitions of all topics that are in a state",
   description:

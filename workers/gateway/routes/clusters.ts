@@ -129,6 +129,7 @@ const create = route({
   method: "POST",
   path: CLUSTERS,
   operationId: "createCluster",
+  client: "cluster.create",
   tag: "Cluster",
   summary: "Create the cluster",
   description:
@@ -208,6 +209,7 @@ const list = route({
   method: "GET",
   path: CLUSTERS,
   operationId: "listClusters",
+  client: "cluster.list",
   tag: "Cluster",
   summary: "List clusters",
   responses: {
@@ -236,6 +238,7 @@ const get = route({
   method: "GET",
   path: CLUSTER,
   operationId: "getCluster",
+  client: "cluster.get",
   tag: "Cluster",
   summary: "Describe the cluster",
   query: operationsQuery,
@@ -256,6 +259,7 @@ const metadataId = route({
   method: "GET",
   path: "/v1/metadata/id",
   operationId: "getMetadataId",
+  client: null,
   tag: "Cluster",
   summary: "Get the cluster id",
   query: {

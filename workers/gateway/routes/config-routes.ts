@@ -67,6 +67,7 @@ function readingRoutes(of: ConfigRouteOptions): readonly Route[] {
     ...shared,
     path,
     operationId: `list${operationNoun}Configs`,
+    client: clientMethod(of, "list"),
     summary: `List the configs of ${resourceLabel}`,
     params,
     ...withEtag({
@@ -87,6 +88,7 @@ function readingRoutes(of: ConfigRouteOptions): readonly Route[] {
     ...shared,
     path: `${path}/{name}`,
     operationId: `get${operationNoun}Config`,
+    client: clientMethod(of, "get"),
     summary: `Describe a config of ${resourceLabel}`,
     params: { ...params, name: configName },
     ...withEtag({
@@ -119,6 +121,7 @@ function changingRoutes(of: ConfigRouteOptions): readonly Route[] {
     method: "PUT",
     path: `${path}/{name}`,
     operationId: `set${operationNoun}Config`,
+    client: clientMethod(of, "set"),
     summary: `Set a config of ${resourceLabel}`,
     params: { ...params, name: configName },
     body: setBody,
@@ -129,6 +132,7 @@ function changingRoutes(of: ConfigRouteOptions): readonly Route[] {
     method: "DELETE",
     path: `${path}/{name}`,
     operationId: `reset${operationNoun}Config`,
+    client: clientMethod(of, "reset"),
     summary: `Reset a config of ${resourceLabel}`,
     params: { ...params, name: configName },
     handle: (call) => alterOne(call, { operation: "DELETE", value: null }),
@@ -138,6 +142,7 @@ function changingRoutes(of: ConfigRouteOptions): readonly Route[] {
     method: "POST",
     path: `${path}:alter`,
     operationId: `alter${operationNoun}Configs`,
+    client: clientMethod(of, "alter"),
     summary: `Alter configs of ${resourceLabel}`,
     description: "The changes are atomic.",
     params,
@@ -148,6 +153,10 @@ function changingRoutes(of: ConfigRouteOptions): readonly Route[] {
       }),
   });
   return [set, reset, alter];
+}
+
+function clientMethod({ operationNoun: noun }: ConfigRouteOptions, name: string): Route["client"] {
+  return `${noun.charAt(0).toLowerCase()}${noun.slice(1)}Configs.${name}`;
 }
 
 function nameOf({ params }: AnyCall): string {

@@ -50,6 +50,7 @@ function brokerOnlyRoute({
     ...declared,
     method,
     tag: "Data plane",
+    client: null,
     params,
     query,
     responses: {},

@@ -14,6 +14,7 @@ export function documentOf(others: readonly Route[]): { document: PublicFile; ro
     method: "GET",
     path: "/openapi.json",
     operationId: "getOpenApi",
+    client: "gateway.openApi",
     tag: "Documentation",
     summary: "Get the OpenAPI document",
     responses: { 200: { description: "The document.", schema: v.looseObject({}) } },

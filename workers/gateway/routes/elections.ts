@@ -15,6 +15,7 @@ const elect = route({
   method: "POST",
   path: `${CLUSTER}/elections`,
   operationId: "electLeaders",
+  client: "elections.elect",
   tag: "Partitions",
   summary: "Elect leaders",
   description:

@@ -10,6 +10,7 @@ const live = route({
   method: "GET",
   path: "/livez",
   operationId: "isAlive",
+  client: "gateway.isAlive",
   tag: "Cluster",
   summary: "Check liveness",
   responses: { 200: { description: "OK.", schema: CLUSTER_SCHEMAS.Health } },
@@ -23,6 +24,7 @@ const ready = route({
   method: "GET",
   path: "/readyz",
   operationId: "isReady",
+  client: "gateway.isReady",
   tag: "Cluster",
   summary: "Check readiness",
   description:

@@ -27,6 +27,7 @@ const findBatch = route({
   method: "GET",
   path: `${CLUSTER}/log/batch`,
   operationId: "findLogBatch",
+  client: "log.batch",
   tag: "Log",
   summary: "Find a batch by offset or time",
   description:
@@ -62,6 +63,7 @@ const timeline = route({
   method: "GET",
   path: `${CLUSTER}/log/timeline`,
   operationId: "getLogTimeline",
+  client: "log.timeline",
   tag: "Log",
   summary: "Sample the offsets and times of the log",
   query: {
@@ -131,6 +133,7 @@ const history = route({
   method: "GET",
   path: `${CLUSTER}/history`,
   operationId: "listHistory",
+  client: null,
   tag: "Log",
   summary: "List the changes of a resource",
   description:
@@ -203,6 +206,7 @@ const diff = route({
   method: "GET",
   path: `${CLUSTER}/diff`,
   operationId: "getDiff",
+  client: null,
   tag: "Log",
   summary: "Compare the metadata at two offsets",
   description:

@@ -91,6 +91,7 @@ const read = route({
   method: "GET",
   path: LOG,
   operationId: "readLog",
+  client: null,
   tag: "Log",
   summary: "Read committed records",
   description: "To follow the log, read from next_offset with wait_ms.",
@@ -146,6 +147,7 @@ const readRaw = route({
   method: "GET",
   path: `${LOG}/raw`,
   operationId: "readRawLog",
+  client: null,
   tag: "Log",
   summary: "Read committed record batches in binary",
   description:
@@ -193,6 +195,7 @@ const feed = route({
   method: "GET",
   path: `${LOG}/feed`,
   operationId: "followLog",
+  client: null,
   tag: "Log",
   summary: "Follow the log as Server-Sent Events",
   description:
@@ -236,6 +239,7 @@ const image = route({
   method: "GET",
   path: `${CLUSTER}/image`,
   operationId: "getImage",
+  client: null,
   tag: "Log",
   summary: "Read the metadata image",
   description:

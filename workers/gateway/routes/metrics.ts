@@ -19,6 +19,7 @@ const metrics = route({
   method: "GET",
   path: "/metrics",
   operationId: "getMetrics",
+  client: "gateway.metrics",
   tag: "Cluster",
   summary: "Get the metrics of all controllers",
   description:

@@ -31,6 +31,7 @@ const get = route({
   method: "GET",
   path: `${CLUSTER}/reassignment-plan`,
   operationId: "getReassignmentPlan",
+  client: null,
   tag: "Operations",
   summary: "Plan a decommission, a rebalance or another replication factor",
   description:

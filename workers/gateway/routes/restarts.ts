@@ -33,6 +33,7 @@ const checkStop = route({
   method: "GET",
   path: `${CLUSTER}/stop-check`,
   operationId: "checkStop",
+  client: null,
   tag: "Brokers",
   summary: "Check whether brokers can stop together",
   description:
@@ -149,6 +150,7 @@ const enable = route({
   ...MAINTENANCE,
   method: "PUT",
   operationId: "enableMaintenance",
+  client: "brokers.enableMaintenance",
   errors: [409],
   summary: "Reserve a broker for a restart, and move its leaderships away",
   description:
@@ -174,6 +176,7 @@ const disable = route({
   ...MAINTENANCE,
   method: "DELETE",
   operationId: "disableMaintenance",
+  client: "brokers.disableMaintenance",
   summary: "End the maintenance of a broker once it is in sync",
   description:
     "The broker stays reserved until it sends heartbeats and is in its ISRs. Then its leaderships return, and the field maintenance disappears.",

@@ -67,6 +67,11 @@ interface RouteDeclaration {
   /** In OpenAPI's notation: `{name}` is a parameter. */
   readonly path: string;
   readonly operationId: string;
+  /**
+   * The area and the name of the method that `npm run generate` adds to the client, such as "topics.create". Null when the
+   * client has a hand-written method or none.
+   */
+  readonly client: `${string}.${string}` | null;
   readonly tag: Tag;
   readonly summary: string;
   readonly description?: string;

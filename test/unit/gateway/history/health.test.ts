@@ -2,10 +2,12 @@
 
 import { expect, test, vi } from "vitest";
 import { allowRoles } from "../../../../cli/access/acl.ts";
-import type { ListedPartitionState } from "../../../../client/areas/partitions.ts";
+import type { QuorateClient } from "../../../../client/quorate-client.ts";
 import { liveClient } from "../../client/live-client.ts";
 import { LiveGateway } from "../live-gateway.ts";
 import { incident } from "./incident.ts";
+
+type ListedPartitionState = Parameters<QuorateClient["partitions"]["listByState"]>[0];
 
 test("counts and lists show each fault once, now and at earlier offsets", async () => {
   const { gateway, client, healthy } = await incident();
@@ -49,7 +51,7 @@ test("a fencing of several batches has its cause in each, and its partitions are
   const { client, healthy, fenced } = await incident((gateway) =>
     gateway.ask("POST", "/topics", large),
   );
-  const { data: batches } = (await client.log.timeline({ from: healthy + 1 })).value;
+  const { data: batches } = (await client.log.timeline({ from: healthy + 1 }).first()).value;
   expect(batches.length).toBeGreaterThan(1);
   for (const { base_offset: offset } of batches) {
     const { value } = await client.log.read({ offset, maxRecords: 1 });

@@ -96,7 +96,7 @@ test("any offset or time leads to an offset at which the state can be read", asy
   expect((await find({ timestampMs: batch.timestamp_ms - 1 })).at_offset).toBe(healthy);
   expect((await find({ timestampMs: 0 })).at_offset).toBe(batch.oldest_offset);
   expect((await find({ offset: 2 ** 40 })).at_offset).toBe(batch.newest_offset);
-  const { value } = await client.log.timeline({ from: healthy, to: fenced });
+  const { value } = await client.log.timeline({ from: healthy, to: fenced }).first();
   expect(value.data.map(({ last_offset }) => last_offset)).toEqual([healthy, fenced]);
 });
 
@@ -135,7 +135,7 @@ test("reads stop at the start of a cleaned log, and the history goes on without 
     log_start_offset: start,
   });
   await expect(client.log.read({ offset: 0 })).rejects.toThrow(`The log starts at ${start}.`);
-  expect((await client.log.timeline()).value.data[0]?.base_offset).toBe(start);
+  expect((await client.log.timeline().first()).value.data[0]?.base_offset).toBe(start);
   expect(await client.history.ofPartition("orders", 0).all()).toMatchObject([
     { batch: { base_offset: start } },
     { offset: created, batch: null },

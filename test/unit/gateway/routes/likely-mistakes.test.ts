@@ -72,7 +72,9 @@ test.each([
 ])("the error for the unknown topic config %s suggests similar names", async (name, hint) => {
   const config = { name, value: "7" };
   const clusterId = await client.cluster.id();
-  await expect(client.topicConfigs.set("greetings", config)).rejects.toMatchObject({
+  await expect(
+    client.topicConfigs.set("greetings", config.name, config.value),
+  ).rejects.toMatchObject({
     message: `Config ${name} cannot be found for TOPIC greetings in cluster ${clusterId}.${hint}`,
   });
   await expect(client.topics.create({ topic_name: "t", configs: [config] })).rejects.toMatchObject({

@@ -20,6 +20,7 @@ const diagnostics = route({
   method: "GET",
   path: `${CLUSTER}/quorum/diagnostics`,
   operationId: "getQuorumDiagnostics",
+  client: "quorum.diagnostics",
   tag: "Quorum",
   summary: "Have each voter measure its round trips, its flush time and its clock",
   description:

@@ -42,6 +42,7 @@ const list = route({
   method: "GET",
   path: SNAPSHOTS,
   operationId: "listSnapshots",
+  client: "snapshots.list",
   tag: "Snapshots",
   summary: "List snapshots",
   description:
@@ -70,6 +71,7 @@ const create = route({
   method: "POST",
   path: SNAPSHOTS,
   operationId: "createSnapshot",
+  client: null,
   tag: "Snapshots",
   summary: "Create a snapshot",
   description:
@@ -107,6 +109,7 @@ const download = route({
   method: "GET",
   path: `${SNAPSHOTS}/{snapshot_name}`,
   operationId: "downloadSnapshot",
+  client: null,
   tag: "Snapshots",
   summary: "Download a snapshot",
   description: "The checkpoint file, which Kafka's tools can read. It contains secrets.",

@@ -60,6 +60,7 @@ const start = route({
   method: "POST",
   path: `${CLUSTER}/${PATH}`,
   operationId: "startVerification",
+  client: null,
   tag: "Quorum",
   summary: "Verify the storage of all voters and compare their states",
   description:
@@ -77,6 +78,7 @@ const get = route({
   worksOnFollower: false,
   path: `${CLUSTER}/${PATH}`,
   operationId: "getVerification",
+  client: null,
   tag: "Quorum",
   summary: "Describe the last verification",
   description:

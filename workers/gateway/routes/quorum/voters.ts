@@ -41,6 +41,7 @@ const add = route({
   method: "POST",
   path: `${CLUSTER}/quorum/voters`,
   operationId: "addVoter",
+  client: "quorum.addVoter",
   tag: "Quorum",
   summary: "Add a voter",
   description:
@@ -102,6 +103,7 @@ const remove = route({
   method: "DELETE",
   path: `${CLUSTER}/quorum/voters/{controller_id}`,
   operationId: "removeVoter",
+  client: "quorum.removeVoter",
   tag: "Quorum",
   summary: "Remove a voter",
   description:
@@ -135,6 +137,7 @@ const transfer = route({
   method: "PUT",
   path: `${CLUSTER}/quorum/leader`,
   operationId: "transferLeadership",
+  client: "quorum.transferLeadership",
   tag: "Quorum",
   summary: "Transfer the leadership to a voter",
   description:

@@ -57,6 +57,7 @@ const list = route({
   method: "GET",
   path: TOKENS,
   operationId: "listAccessTokens",
+  client: "accessTokens.list",
   tag: "Security",
   summary: "List access tokens",
   query: pageQuery(1000),
@@ -80,6 +81,7 @@ const get = route({
   method: "GET",
   path: TOKEN,
   operationId: "getAccessToken",
+  client: "accessTokens.get",
   tag: "Security",
   summary: "Describe an access token",
   description: "No permission is needed for the caller's own token.",
@@ -98,6 +100,7 @@ const create = route({
   method: "POST",
   path: TOKENS,
   operationId: "createAccessToken",
+  client: "accessTokens.create",
   tag: "Security",
   summary: "Create an access token",
   description:
@@ -148,6 +151,7 @@ const rotate = route({
   method: "POST",
   path: `${TOKEN}/rotation`,
   operationId: "rotateAccessToken",
+  client: "accessTokens.rotate",
   tag: "Security",
   summary: "Rotate an access token",
   description:
@@ -187,6 +191,7 @@ const revoke = route({
   method: "DELETE",
   path: TOKEN,
   operationId: "revokeAccessToken",
+  client: null,
   tag: "Security",
   summary: "Revoke an access token",
   description:
@@ -205,6 +210,7 @@ const caller = route({
   method: "GET",
   path: `${CLUSTER}/caller`,
   operationId: "getCaller",
+  client: null,
   tag: "Security",
   summary: "Get the authenticated principal",
   responses: {

@@ -1,9 +1,9 @@
 // Generated from the gateway's OpenAPI document by `npm run generate`. Do not edit.
 
-import type { Endpoint } from "../http/operation.ts";
+import type { EndpointDeclaration } from "../http/endpoint.ts";
 import type * as types from "./types.ts";
 
-/** The response body of each operation; null when it has none. */
+/** The response body of each endpoint; null when it has none. */
 export interface Responses {
   createCluster: types.KafkaClusterCreated;
   listClusters: types.KafkaClusterList;
@@ -142,7 +142,7 @@ export interface Responses {
   getOpenApi: { readonly [name: string]: unknown };
 }
 
-export const ENDPOINTS: Readonly<Record<keyof Responses, Endpoint>> = {
+export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> = {
   createCluster: { method: "POST", path: "/kafka/v3/clusters" },
   listClusters: { method: "GET", path: "/kafka/v3/clusters" },
   getCluster: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}" },

@@ -1,21 +1,21 @@
 /** The client's generated sources and its retry policy. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { type OperationId, operationOf } from "../../../client/calls/operations.ts";
-import { ENDPOINTS } from "../../../client/generated/operations.ts";
+import { type EndpointId, endpointOf } from "../../../client/calls/endpoints.ts";
+import { ENDPOINTS } from "../../../client/generated/endpoints.ts";
 import { clientSource } from "../../../tools/client-source.ts";
 
 test.each(Object.entries(clientSource()))(
-  "client/generated/%s matches the OpenAPI document; otherwise run `npm run generate`",
+  "client/%s matches the routes; otherwise run `npm run generate`",
   (name, source) => {
-    const file = new URL(`../../../client/generated/${name}`, import.meta.url);
+    const file = new URL(`../../../client/${name}`, import.meta.url);
     expect(readFileSync(file, "utf8")).toBe(source);
   },
 );
 
-test("only operations that create a cluster or an access token are not retried after a lost response", () => {
-  const ids = Object.keys(ENDPOINTS) as OperationId[];
-  const policies = ids.map((id) => [id, operationOf(id).retryOn] as const);
+test("only endpoints that create a cluster or an access token are not retried after a lost response", () => {
+  const ids = Object.keys(ENDPOINTS) as EndpointId[];
+  const policies = ids.map((id) => [id, endpointOf(id).retryOn] as const);
   const others = policies.filter(([, retryOn]) => retryOn !== "any-error");
   expect(Object.fromEntries(others)).toEqual({
     createCluster: "unavailable",

@@ -1,6 +1,7 @@
-/** Operations of the HTTP API and the requests for them. */
+/** Endpoints of the HTTP API and the requests for them. */
 
-export interface Endpoint {
+/** What the OpenAPI document says about an endpoint. */
+export interface EndpointDeclaration {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   /** `{name}` stands for a parameter. */
   readonly path: string;
@@ -10,9 +11,9 @@ export interface Endpoint {
   readonly takesOffset?: boolean;
 }
 
-export interface Operation extends Endpoint {
+export interface Endpoint extends EndpointDeclaration {
   /**
-   * The errors after which the client retries. "any-error": all temporary errors, because the operation is idempotent.
+   * The errors after which the client retries. "any-error": all temporary errors, because the endpoint is idempotent.
    * "unavailable": 429 and 503, after which the change was not made or not completed. "throttled": only 429, after which
    * the request was not processed.
    */

@@ -1,24 +1,24 @@
-/** The operations of the HTTP API, with the errors after which each one can be retried. */
+/** The endpoints of the HTTP API, with the errors after which each one can be retried. */
 
-import { ENDPOINTS, type Responses } from "../generated/operations.ts";
-import type { Operation } from "../http/operation.ts";
+import { ENDPOINTS, type Responses } from "../generated/endpoints.ts";
+import type { Endpoint } from "../http/endpoint.ts";
 
 export type { Responses };
 
-export type OperationId = keyof Responses;
+export type EndpointId = keyof Responses;
 
-/** Operations whose response is a page of a list. */
+/** Endpoints whose response is a page of a list. */
 export type ListId = {
-  [I in OperationId]: Responses[I] extends {
+  [I in EndpointId]: Responses[I] extends {
     readonly data: readonly unknown[];
     readonly kind: string;
   }
     ? I
     : never;
-}[OperationId];
+}[EndpointId];
 
 /** The uses of POST and PATCH that are safe to repeat without an idempotency key. */
-const REPEATABLE: readonly OperationId[] = [
+const REPEATABLE: readonly EndpointId[] = [
   "createSnapshot",
   "startVerification",
   "updateCluster",
@@ -32,11 +32,11 @@ const REPEATABLE: readonly OperationId[] = [
   "recommissionBrokers",
 ];
 
-export function operationOf(id: OperationId): Operation {
+export function endpointOf(id: EndpointId): Endpoint {
   return { ...ENDPOINTS[id], retryOn: retryOn(id) };
 }
 
-function retryOn(id: OperationId): Operation["retryOn"] {
+function retryOn(id: EndpointId): Endpoint["retryOn"] {
   // After a 503 the creation of a cluster must be completed. After a lost response a retry could only fail with 409.
   if (id === "createCluster") return "unavailable";
   if (REPEATABLE.includes(id)) return "any-error";
