@@ -1,6 +1,6 @@
 /**
- * A client of the HTTP metadata API (docs/reference/client.md) for browsers and Node 20 or newer. It has no dependencies and uses only
- * the platform's fetch, timers and crypto.getRandomValues.
+ * A client of the HTTP metadata API (docs/reference/client.md) for browsers and Node 20 or newer. Its package has no dependencies, because
+ * the build includes eventsource-parser. Of the platform it uses only fetch, timers and crypto.getRandomValues.
  */
 
 import { AccessTokensArea } from "./areas/access-tokens.ts";

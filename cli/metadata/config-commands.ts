@@ -12,8 +12,8 @@ import {
   brokerConfigType,
   dynamicBrokerConfigNames,
 } from "../../src/state/configs/broker-config.ts";
-import { suggestion } from "../../src/state/configs/similar-names.ts";
 import { parseProperties } from "../../src/state/java/java-properties.ts";
+import { suggestion } from "../../workers/gateway/routing/similar-names.ts";
 import { addConfig, dryRunOption, integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { usageError } from "../command/exit-status.ts";

@@ -1,5 +1,7 @@
 /** Parses server-sent events from a byte stream, independent of its chunks (HTML standard, section 9.2). */
 
+import { createParser } from "eventsource-parser";
+
 export interface ServerSentEvent {
   /** The id of this event, which is not inherited from an earlier one as in browsers; null when it has none. */
   readonly id: string | null;
@@ -14,42 +16,27 @@ export class EventStreamParser {
   /** The reconnection time that the stream has sent; null before. */
   retryMs: number | null = null;
   readonly #decoder = new TextDecoder();
-  #rest = "";
-  #endsWithReturn = false;
-  #id: string | null = null;
-  #data: string[] = [];
+  readonly #events: ServerSentEvent[] = [];
+  readonly #parser = createParser({
+    maxBufferSize: MAX_CHARACTERS,
+    onId: (id) => this.#events.push({ id, data: null }),
+    onEvent: ({ id = null, data }) => {
+      // `onId` has just reported the same event.
+      if (id !== null) this.#events.pop();
+      this.#events.push({ id, data });
+    },
+    onRetry: (retryMs) => {
+      this.retryMs = retryMs;
+    },
+    onError({ type }) {
+      if (type === "max-buffer-size-exceeded")
+        throw new Error(`an event has more than ${MAX_CHARACTERS} characters`);
+    },
+  });
 
-  /** Adds bytes; returns the events that they complete. */
+  /** Adds bytes; returns the events that they complete. Throws when an event is too large. */
   push(bytes: Uint8Array): ServerSentEvent[] {
-    let text = this.#decoder.decode(bytes, { stream: true });
-    if (text === "") return [];
-    // CR LF is one line end, also when it is split between chunks.
-    if (this.#endsWithReturn && text.startsWith("\n")) text = text.slice(1);
-    this.#endsWithReturn = text === "" ? false : text.endsWith("\r");
-    const lines = (this.#rest + text).split(/\r\n|\r|\n/);
-    this.#rest = lines.pop() ?? "";
-    if (this.#rest.length > MAX_CHARACTERS) {
-      throw new Error(`an event has more than ${MAX_CHARACTERS} characters`);
-    }
-    const events: ServerSentEvent[] = [];
-    for (const line of lines) {
-      if (line === "") this.#end(events);
-      else this.#take(line);
-    }
-    return events;
-  }
-
-  #end(events: ServerSentEvent[]): void {
-    const data = this.#data.length === 0 ? null : this.#data.join("\n");
-    if (this.#id !== null || data !== null) events.push({ id: this.#id, data });
-    this.#id = null;
-    this.#data = [];
-  }
-
-  #take(line: string): void {
-    const [, field = "", value = ""] = /^([^:]*)(?:: ?([\s\S]*))?$/.exec(line) ?? [];
-    if (field === "data") this.#data.push(value);
-    else if (field === "id" && !value.includes("\0")) this.#id = value;
-    else if (field === "retry" && /^\d+$/.test(value)) this.retryMs = Number(value);
+    this.#parser.feed(this.#decoder.decode(bytes, { stream: true }));
+    return this.#events.splice(0);
   }
 }

@@ -18,13 +18,15 @@ const FOR_NODE = {
   inject: ["tools/build/node-20.js"],
 } satisfies BuildOptions;
 
-/** The libraries whose code is in the command, the Worker or the console. */
+/** The libraries whose code is in the command, the Worker, the console or the client. */
 const BUNDLED_LIBRARIES = [
   "@noble/hashes",
   "@preact/signals",
   "@preact/signals-core",
   "@valibot/to-json-schema",
   "commander",
+  "eventsource-parser",
+  "fastest-levenshtein",
   "hono",
   "jks-js",
   "node-forge",
@@ -40,6 +42,19 @@ export async function buildPackage(): Promise<void> {
   rmSync(dist, { recursive: true, force: true });
   await Promise.all([buildRuntime(dist), buildBridge(join(dist, "quorate-bridge.cjs"))]);
   writeFileSync(join(dist, "licenses.txt"), BUNDLED_LIBRARIES.map(licenseOf).join("\n"));
+  await buildClient(dist);
+}
+
+/** Writes the client as one file that includes its libraries, and the declarations of its types. */
+async function buildClient(dist: string): Promise<void> {
+  await build({
+    absWorkingDir: ROOT,
+    entryPoints: ["client/quorate-client.ts"],
+    outdir: join(dist, "client"),
+    bundle: true,
+    format: "esm",
+    target: "es2022",
+  });
   const tsc = join(ROOT, "node_modules/typescript/bin/tsc");
   execFileSync(process.execPath, [tsc, "-p", join(ROOT, "tools/build/tsconfig.client.json")], {
     stdio: "inherit",

@@ -1,4 +1,5 @@
 // Reads the parts of a certificate (RFC 5280, section 4.1) that Node does not reveal. All functions throw for malformed input.
+// The parser of node-forge does not fit: it misreads tags of several bytes, and does not keep the encoding of an element.
 
 export interface Element {
   readonly tag: number;

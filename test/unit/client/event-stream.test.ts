@@ -61,3 +61,11 @@ test("the event stream parser returns the same events however the bytes are spli
     }),
   );
 });
+
+test("the event stream parser refuses an event of more than 2^26 characters", () => {
+  const parser = new EventStreamParser();
+  expect(parser.push(new TextEncoder().encode("data: "))).toEqual([]);
+  expect(() => parser.push(new Uint8Array(2 ** 26 + 1).fill(0x61))).toThrow(
+    "an event has more than 67108864 characters",
+  );
+});

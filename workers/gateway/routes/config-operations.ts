@@ -5,11 +5,11 @@ import type { ConfigResourceRef } from "../../../src/controller/api/api.ts";
 import { whyIgnored } from "../../../src/state/configs/broker-config.ts";
 import { ConfigOperation } from "../../../src/state/configs/config-resources.ts";
 import type { DescribedConfig } from "../../../src/state/configs/described-config.ts";
-import { suggestion } from "../../../src/state/configs/similar-names.ts";
 import { ConfigResource } from "../../../src/state/model/metadata-view.ts";
 import { HttpError, kafkaError, notFound, requireNoError } from "../http/kafka-error.ts";
 import { areDistinct, boolean, fields, freeText, listOf, oneOf } from "../routing/input.ts";
 import type { Call } from "../routing/route-context.ts";
+import { suggestion } from "../routing/similar-names.ts";
 
 type AnyCall = Call<unknown, unknown, unknown>;
 

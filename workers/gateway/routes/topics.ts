@@ -3,7 +3,6 @@
 import * as v from "valibot";
 import { ZERO_UUID } from "../../../src/base/uuid.ts";
 import type { ReadResult } from "../../../src/controller/api/read-result.ts";
-import { suggestion } from "../../../src/state/configs/similar-names.ts";
 import { TOPIC_CONFIGS } from "../../../src/state/configs/topic-config.ts";
 import { HttpError, kafkaError, requireNoError, unavailable } from "../http/kafka-error.ts";
 import { readVisible } from "../quorum/read-visible.ts";
@@ -33,6 +32,7 @@ import {
 import { topicJson } from "../routing/presentation.ts";
 import { ETAG_HEADER, type Route, route, withEtag } from "../routing/route.ts";
 import type { Call } from "../routing/route-context.ts";
+import { suggestion } from "../routing/similar-names.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
 import { withoutDuplicateNames } from "./config-operations.ts";
 
