@@ -4,7 +4,7 @@
 import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
 import type { KnownQuorum } from "../../src/controller/node-event.ts";
 import { compareEnds, type EpochEnd } from "../../src/raft/storage/raft-log.ts";
-import type { Env } from "./env.ts";
+import type { ClusterRecord } from "./cluster-record.ts";
 
 export interface VoterView {
   /** The voters and the leader, by ascending id. */
@@ -19,7 +19,8 @@ export interface WithView {
 }
 
 type Known = { readonly view: VoterView; readonly ids: readonly number[] };
-type Scope = Pick<Env, "CLUSTER">;
+/** The part of `Env` that identifies the cluster. */
+type Scope = { readonly CLUSTER?: { readonly record: Pick<ClusterRecord, "voters"> | null } };
 
 /** By the scope of each cluster, so that a view ends with the bindings that use it. */
 const newest = new WeakMap<object, Known>();

@@ -112,11 +112,6 @@ export interface ListedDelegationToken
   readonly expirationTimestampMs: number;
 }
 
-/** A delegation token with its HMAC, which authenticates a client as its owner. */
-export interface DelegationTokenFacts extends ListedDelegationToken {
-  readonly hmac: Uint8Array;
-}
-
 /** A config. Its value is null when it is a secret. */
 export interface ImageSetting extends Omit<ConfigSetting, "value"> {
   readonly value: string | null;

@@ -2,7 +2,7 @@
 
 import * as v from "valibot";
 import type { Steps } from "../../base/steps.ts";
-import { type InputOf, shortText } from "../../limits/call-input.ts";
+import type { InputOf } from "../../limits/call-input.ts";
 import { APIS, type Api, type RequestOf } from "../../protocol/apis.ts";
 import { withDefaults } from "../../protocol/codec.ts";
 import { BATCH_TOO_LARGE } from "../../state/model/decision.ts";
@@ -14,7 +14,6 @@ import { KafkaApiRequest } from "../kafka/kafka-api-request.ts";
 import { isTooLarge } from "../kafka/request-size.ts";
 import { hasUnknownEnumValue } from "../kafka/unknown-enum-values.ts";
 import { replyToGateway } from "../quorum/responder.ts";
-import { withTokenHmac } from "../reads/delegation-tokens.ts";
 import type { Turn } from "../requests/request.ts";
 import { CHANGE_SENDER, gatewayCall, type Send } from "./call-entry.ts";
 import { activeOf, type ChangeParts, gatewayResponder } from "./gateway-change.ts";
@@ -26,8 +25,6 @@ const WRITE_INPUT = {
   api: WRITE_API,
   /** The `RequestInit` of the API. */
   body: v.unknown(),
-  /** The delegation token to renew or expire. The controller adds its HMAC to the body. */
-  delegationTokenId: v.optional(shortText),
   precondition: v.optional(PRECONDITION),
   idempotency: v.optional(IDEMPOTENCY),
 };
@@ -49,7 +46,7 @@ export const writeCalls = {
   }),
 };
 
-/** Uses the newest version of its API. Adds what only HTTP has: idempotency keys, `If-Match`, and delegation tokens named by id. */
+/** Uses the newest version of its API. Adds what only HTTP has: idempotency keys and `If-Match`. */
 class WriteRequest extends KafkaApiRequest {
   readonly #write: Write;
 
@@ -76,10 +73,8 @@ class WriteRequest extends KafkaApiRequest {
   }
 
   override load(caller: Caller): Steps<void> | undefined {
-    const { tokenHmacs } = this.parts.settings;
-    const body = withTokenHmac(this.parts.metadata.view(), this.#write, { tokenHmacs, caller });
-    this.body = normalized(APIS[this.#write.api].request, body);
-    return this.#write.delegationTokenId === undefined ? super.load(caller) : undefined;
+    this.body = normalized(APIS[this.#write.api].request, this.#write.body);
+    return super.load(caller);
   }
 
   override decide(turn: Turn): Steps<void> | undefined {
@@ -99,10 +94,6 @@ class WriteRequest extends KafkaApiRequest {
     if (precondition !== undefined && !checkPrecondition(active, precondition, turn))
       return undefined;
     return super.decide(turn, responseRecords);
-  }
-
-  protected override delegationTokenId(caller: Caller): string | undefined {
-    return this.#write.delegationTokenId ?? super.delegationTokenId(caller);
   }
 }
 

@@ -5,7 +5,7 @@ import { LOG_READ, type LogReply } from "../reads/read-log.ts";
 import type { Scheduler } from "../scheduling/scheduler.ts";
 import { type ApiReads, AUTHENTICATE_INPUT, type Authenticated, READ_INPUT } from "./api-reads.ts";
 import { gatewayCall, SENDER_OR_GATEWAY, type Send } from "./call-entry.ts";
-import { type ReadResult, readEntryOf } from "./read-table.ts";
+import type { ReadResult } from "./read-table.ts";
 
 interface ReaderParts {
   readonly reads: ApiReads;
@@ -16,10 +16,6 @@ export const readCalls = {
   /** Committed metadata, from the active controller unless `consistency` permits others. */
   read: gatewayCall({
     input: READ_INPUT,
-    checkRelayed(request) {
-      if (request.sender !== null || !readEntryOf(request.read).revealsSecrets) return request;
-      throw new Error(`The read ${request.read.what} needs a sender`);
-    },
     servedBy: "member",
     hasLargeReply: true,
     provesToken: true,

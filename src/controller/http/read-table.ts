@@ -13,7 +13,6 @@ import { diffReads } from "../history/read-diff.ts";
 import { historyReads } from "../history/read-history.ts";
 import { quorumHistoryReads } from "../history/read-quorum-history.ts";
 import { timelineReads } from "../history/read-timeline.ts";
-import { delegationTokenReads } from "../reads/delegation-tokens.ts";
 import { accessTokenReads } from "../reads/read-access-tokens.ts";
 import { configReads } from "../reads/read-configs.ts";
 import { countReads } from "../reads/read-counts.ts";
@@ -34,7 +33,6 @@ const READS = {
   ...imageReads,
   ...operationReads,
   ...accessTokenReads,
-  ...delegationTokenReads,
   ...historyReads,
   ...diffReads,
   ...timelineReads,

@@ -5,7 +5,6 @@ import type { Steps } from "../../base/steps.ts";
 import type { InputOf } from "../../limits/call-input.ts";
 import type { AuthorizedAction } from "../../state/acls/authorizer.ts";
 import type { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
-import type { TokenHmacs } from "../../state/credentials/token-hmacs.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
 import type { ClusterCounts } from "../../state/table/cluster-counts.ts";
 import type { QuorumDescription } from "../api/read-result.ts";
@@ -21,8 +20,6 @@ export interface ReadContext {
   /** The finalized kraft.version, which the log holds as a control record. */
   readonly kraftVersion: number;
   readonly authorizerEnabled: boolean;
-  /** Null when delegation tokens are disabled. */
-  readonly tokenHmacs: TokenHmacs | null;
   readonly nowMs: number;
   /** The time of the quorum, by which tokens expire. */
   readonly timeMs: number;
@@ -52,8 +49,6 @@ export interface ReadEntry<Fields extends v.ObjectEntries, Result, Context = Rea
   readonly isBatched?: true;
   /** Only if the result depends on nothing but the committed state and the permissions of the caller. */
   readonly isCached?: true;
-  /** The result has secrets, so the gateway of another machine cannot request it without a sender. */
-  readonly revealsSecrets?: true;
   /** Returns the result without `what`, or its steps. Throws an InvalidPositionError for an invalid position of a page. */
   run(view: MetadataView, read: InputOf<Fields>, context: Context): Result;
 }

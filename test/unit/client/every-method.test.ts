@@ -1,9 +1,9 @@
 /** Calls every method of the client against the gateway and complete controllers. */
 import { beforeAll, expect, test } from "vitest";
 import type { AclDeletion } from "../../../client/areas/acls.ts";
-import { ENDPOINTS } from "../../../client/generated/operations.ts";
+import { ENDPOINTS } from "../../../client/generated/endpoints.ts";
 import { RESTORE } from "../gateway/every-operation.ts";
-import { LiveGateway, WITH_AUTHORIZER, WITH_DELEGATION_TOKENS } from "../gateway/live-gateway.ts";
+import { LiveGateway, WITH_AUTHORIZER } from "../gateway/live-gateway.ts";
 import { type LiveClient, liveClient, operationOf } from "./live-client.ts";
 
 const ACL = {
@@ -14,7 +14,7 @@ const ACL = {
   host: "*",
   operation: "READ",
   permission: "ALLOW",
-};
+} as const;
 const EVERY_ACL: AclDeletion = {
   resource_type: "ANY",
   pattern_type: "ANY",
@@ -30,8 +30,7 @@ let live: LiveClient;
 let createdOffset = 0;
 
 beforeAll(async () => {
-  const properties = { ...WITH_AUTHORIZER, ...WITH_DELEGATION_TOKENS };
-  gateway = LiveGateway.formatted(121, { metadataVersion: 33, properties });
+  gateway = LiveGateway.formatted(121, { metadataVersion: 33, properties: WITH_AUTHORIZER });
   live = liveClient(gateway);
 });
 
@@ -84,7 +83,7 @@ test("the client registers, lists and unregisters brokers and sends heartbeats",
     expect((await brokers.heartbeat(broker_id, beat)).value.is_fenced).toBe(false);
   }
   expect((await brokers.checkStop({ brokers: [102, 103] })).value.is_ok).toBe(true);
-  expect((await brokers.countReplicas({ broker: 103 })).value.brokers).toMatchObject([
+  expect((await brokers.countReplicas({ brokerId: 103 })).value.brokers).toMatchObject([
     { replicas: 0 },
   ]);
   expect((await brokers.enableMaintenance(103, { holder: "h" })).value.maintenance?.state).toBe(
@@ -125,14 +124,13 @@ test("the client creates, changes and deletes topics, and reads partitions and r
   expect(indices).toEqual([0, 1, 2, 3, 4]);
   expect((await partitions.get("orders", 1)).value.leader_id).toBe(102);
   expect(await partitions.listReplicas("orders", 0).all()).toMatchObject([{ broker_id: 101 }]);
-  const replica = { topic: "orders", partition: 0, broker: 101 };
-  expect((await partitions.getReplica(replica)).value.is_leader).toBe(true);
+  expect((await partitions.getReplica("orders", 0, 101)).value.is_leader).toBe(true);
   expect((await brokers.listReplicas(102).all()).length).toBeGreaterThan(0);
 });
 
 test("the client starts and cancels reassignments and elects leaders", async () => {
   const { reassignments, elections } = live.client;
-  await reassignments.start({ topic: "orders", partition: 0, replicas: [101, 102] });
+  await reassignments.start("orders", 0, [101, 102]);
   const moving = { topic_name: "orders", partition_id: 0, adding_replicas: [102] };
   expect(await reassignments.list().all()).toMatchObject([moving]);
   expect(await reassignments.listOfTopic("orders").all()).toMatchObject([moving]);
@@ -175,7 +173,7 @@ test("the client plans, starts and controls operations", async () => {
 test("the client reads, sets, resets and alters topic configs", async () => {
   const { topicConfigs } = live.client;
   const { etag } = await topicConfigs.list("orders").first();
-  await topicConfigs.set("orders", RETENTION, { ifMatch: etag ?? "" });
+  await topicConfigs.set("orders", RETENTION.name, RETENTION.value, { ifMatch: etag ?? "" });
   expect((await topicConfigs.get("orders", "retention.ms")).value.value).toBe("1000");
   const late = topicConfigs.reset("orders", "retention.ms", { ifMatch: etag ?? "" });
   await expect(late).rejects.toMatchObject({ status: 412, errorCode: 41201 });
@@ -194,21 +192,21 @@ test("the client reads, sets, resets and alters topic configs", async () => {
 
 test("the client reads and changes the configs of brokers, groups and client metrics", async () => {
   const { brokerConfigs, clusterConfigs, groupConfigs, clientMetricsConfigs } = live.client;
-  await brokerConfigs.set(101, LOG_RETENTION);
+  await brokerConfigs.set(101, LOG_RETENTION.name, LOG_RETENTION.value);
   expect(await brokerConfigs.list(101).all()).toMatchObject([LOG_RETENTION]);
   expect((await brokerConfigs.get(101, "log.retention.ms")).value).toMatchObject(LOG_RETENTION);
   expect(await brokerConfigs.listAll().all()).toMatchObject([{ broker_id: 101 }]);
   await brokerConfigs.reset(101, "log.retention.ms");
   await brokerConfigs.alter(101, { data: [LOG_RETENTION] });
 
-  await clusterConfigs.set(LOG_RETENTION);
+  await clusterConfigs.set(LOG_RETENTION.name, LOG_RETENTION.value);
   expect(await clusterConfigs.list().all()).toMatchObject([LOG_RETENTION]);
   expect((await clusterConfigs.get("log.retention.ms")).value).toMatchObject(LOG_RETENTION);
   await clusterConfigs.reset("log.retention.ms");
   await clusterConfigs.alter({ data: [LOG_RETENTION] });
 
   const timeout = { name: "consumer.session.timeout.ms", value: "46000" };
-  await groupConfigs.set("g", timeout);
+  await groupConfigs.set("g", timeout.name, timeout.value);
   expect(await groupConfigs.listGroups().all()).toMatchObject([{ group_id: "g" }]);
   expect((await groupConfigs.get("g", timeout.name)).value).toMatchObject(timeout);
   expect(await groupConfigs.list("g").all()).toContainEqual(expect.objectContaining(timeout));
@@ -216,7 +214,7 @@ test("the client reads and changes the configs of brokers, groups and client met
   await groupConfigs.alter("g", { data: [timeout] });
 
   const interval = { name: "interval.ms", value: "1000" };
-  await clientMetricsConfigs.set("s", interval);
+  await clientMetricsConfigs.set("s", interval.name, interval.value);
   expect(await clientMetricsConfigs.listSubscriptions().all()).toMatchObject([
     { subscription_name: "s" },
   ]);
@@ -239,21 +237,21 @@ test("the client manages ACLs, SCRAM credentials and quotas", async () => {
   expect(await acls.search({ principal: "User:alice" }, { pageSize: 1 }).all()).toHaveLength(3);
   expect((await acls.delete(EVERY_ACL)).value.data).toHaveLength(3);
 
-  const user = { user: "alice", mechanism: "SCRAM-SHA-256" } as const;
-  await scramUsers.set(user, { password: "p" });
+  const user = ["alice", "SCRAM-SHA-256"] as const;
+  await scramUsers.set(...user, { password: "p" });
   const credential = { user_name: "alice", mechanism: "SCRAM-SHA-256", iterations: 8192 };
   expect(await scramUsers.list().all()).toMatchObject([credential]);
   expect(await scramUsers.listOfUser("alice").all()).toMatchObject([credential]);
-  expect((await scramUsers.get(user)).value).toMatchObject(credential);
-  await scramUsers.delete(user);
+  expect((await scramUsers.get(...user)).value).toMatchObject(credential);
+  await scramUsers.delete(...user);
 
   const rate = { name: "producer_byte_rate", value: 1024 };
   await quotas.alter({ entity: { user: null }, quotas: [rate] });
   expect(await quotas.list().all()).toMatchObject([{ entity: { user: null }, value: 1024 }]);
 });
 
-test("the client manages access tokens and delegation tokens", async () => {
-  const { accessTokens, delegationTokens } = live.client;
+test("the client manages access tokens", async () => {
+  const { accessTokens } = live.client;
   const made = await accessTokens.create({ principal: "User:bob", expires_in_seconds: 60 });
   const { token_id: id, access_token } = made.value;
   const bob = liveClient(gateway, { token: access_token }).client;
@@ -264,18 +262,6 @@ test("the client manages access tokens and delegation tokens", async () => {
   expect(rotated.value.access_token).not.toBe(access_token);
   expect((await accessTokens.revoke(id)).value).toBe(null);
   await expect(bob.caller()).rejects.toMatchObject({ status: 401, errorCode: 40101 });
-
-  const { token_id } = (await delegationTokens.create({ max_lifetime_ms: 60_000 })).value;
-  const own = { owner: "User:ANONYMOUS" };
-  expect(await delegationTokens.list(own).all()).toMatchObject([{ token_id }]);
-  expect(await delegationTokens.list({ owner: "User:bob" }).all()).toEqual([]);
-  const { hmac, max_timestamp_ms } = (await delegationTokens.get(token_id)).value;
-  expect(hmac.length).toBeGreaterThan(40);
-  const renewed = await delegationTokens.renew(token_id);
-  expect(renewed.value.expiration_timestamp_ms).toBe(max_timestamp_ms);
-  const expiring = await delegationTokens.expire(token_id, { periodMs: 1000 });
-  expect(expiring.value.expiration_timestamp_ms).toBeLessThan(max_timestamp_ms);
-  expect((await delegationTokens.remove(token_id)).value).toBe(null);
 });
 
 test("the client reads the log, its feed and the image", async () => {
@@ -351,7 +337,7 @@ test("the client reads counts, elections, history and differences", async () => 
   expect((await quorum.diagnostics()).value.voters).toHaveLength(3);
   expect(await quorum.listVoterSets().all()).toMatchObject([{ offset: 2 }]);
   expect(await quorum.listElections().all()).toMatchObject([{ offset: 0 }]);
-  expect((await log.timeline({ samples: 2 })).value.data).toHaveLength(2);
+  expect((await log.timeline({ samples: 2 }).first()).value.data).toHaveLength(2);
   const { base_offset } = (await log.batch({ offset: createdOffset })).value;
   const changes = await history.diff(base_offset - 1, createdOffset, { types: ["TOPIC"] }).all();
   expect(changes).toMatchObject([{ change: "ADDED", after: { topic_name: "orders" } }]);
@@ -374,7 +360,7 @@ test("the client downloads a backup, and cannot restore over an existing cluster
   await expect(backups.finishRestore("a", RESTORE)).rejects.toMatchObject(conflict);
 });
 
-test("the client has a method for every operation that controllers serve", () => {
+test("the client has a method for every endpoint that controllers serve", () => {
   const asked = new Set(live.sent.map(operationOf));
   // `test/process/clusters` calls those of the registry.
   const served = Object.entries(ENDPOINTS).filter(([, { path }]) => !path.startsWith("/registry/"));

@@ -74,7 +74,7 @@ test("an event says whether its topic was created, configured or deleted", async
   const offset = (await client.log.batch()).value.last_offset + 1;
   const config = { name: "retention.ms", value: "1000" };
   await client.topics.create({ topic_name: "brief", configs: [config] });
-  await client.topicConfigs.set("brief", { ...config, value: "2000" });
+  await client.topicConfigs.set("brief", config.name, "2000");
   await client.topics.delete("brief");
   const { data } = (await client.log.read({ offset, maxRecords: 1000 })).value;
   const events = collected(data)
@@ -90,7 +90,7 @@ test("an event says whether its topic was created, configured or deleted", async
 test("an unclean election is critical, and is named as the cause of the leader", async () => {
   const { client } = live;
   const events = await eventsOf(async () => {
-    await client.reassignments.start({ topic: "solo", partition: 0, replicas: [101, 102] });
+    await client.reassignments.start("solo", 0, [101, 102]);
     await client.elections.elect({ election_type: "UNCLEAN" });
   });
   expect(events).toEqual([

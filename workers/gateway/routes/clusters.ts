@@ -129,6 +129,7 @@ const create = route({
   method: "POST",
   path: CLUSTERS,
   operationId: "createCluster",
+  client: "cluster.create",
   tag: "Cluster",
   summary: "Create the cluster",
   description:
@@ -210,6 +211,7 @@ const list = route({
   method: "GET",
   path: CLUSTERS,
   operationId: "listClusters",
+  client: "cluster.list",
   tag: "Cluster",
   summary: "List clusters",
   responses: {
@@ -238,6 +240,7 @@ const get = route({
   method: "GET",
   path: CLUSTER,
   operationId: "getCluster",
+  client: "cluster.get",
   tag: "Cluster",
   summary: "Describe the cluster",
   query: operationsQuery,
@@ -258,6 +261,7 @@ const metadataId = route({
   method: "GET",
   path: "/v1/metadata/id",
   operationId: "getMetadataId",
+  client: null,
   tag: "Cluster",
   summary: "Get the cluster id",
   query: {

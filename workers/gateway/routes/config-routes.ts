@@ -73,6 +73,7 @@ function readingRoutes(of: ConfigRouteOptions): readonly Route[] {
     ...shared,
     path,
     operationId: `list${operationNoun}Configs`,
+    client: clientMethod(of, "list"),
     summary: `List the configs of ${resourceLabel}`,
     params,
     ...withEtag({
@@ -93,6 +94,7 @@ function readingRoutes(of: ConfigRouteOptions): readonly Route[] {
     ...shared,
     path: `${path}/{name}`,
     operationId: `get${operationNoun}Config`,
+    client: clientMethod(of, "get"),
     summary: `Describe a config of ${resourceLabel}`,
     params: { ...params, name: configName },
     ...withEtag({
@@ -125,6 +127,7 @@ function changingRoutes(of: ConfigRouteOptions): readonly Route[] {
     method: "PUT",
     path: `${path}/{name}`,
     operationId: `set${operationNoun}Config`,
+    client: clientMethod(of, "set"),
     summary: `Set a config of ${resourceLabel}`,
     params: { ...params, name: configName },
     body: setBody,
@@ -135,6 +138,7 @@ function changingRoutes(of: ConfigRouteOptions): readonly Route[] {
     method: "DELETE",
     path: `${path}/{name}`,
     operationId: `reset${operationNoun}Config`,
+    client: clientMethod(of, "reset"),
     summary: `Reset a config of ${resourceLabel}`,
     params: { ...params, name: configName },
     handle: (call) => alterOne(call, { operation: "DELETE", value: null }),
@@ -144,6 +148,7 @@ function changingRoutes(of: ConfigRouteOptions): readonly Route[] {
     method: "POST",
     path: `${path}:alter`,
     operationId: `alter${operationNoun}Configs`,
+    client: clientMethod(of, "alter"),
     summary: `Alter configs of ${resourceLabel}`,
     description: "The changes are atomic.",
     params,
@@ -154,6 +159,10 @@ function changingRoutes(of: ConfigRouteOptions): readonly Route[] {
       }),
   });
   return [set, reset, alter];
+}
+
+function clientMethod({ operationNoun: noun }: ConfigRouteOptions, name: string): Route["client"] {
+  return `${noun.charAt(0).toLowerCase()}${noun.slice(1)}Configs.${name}`;
 }
 
 function nameOf({ params }: AnyCall): string {

@@ -5,7 +5,6 @@ import { ErrorCode } from "../../../src/base/error-code.ts";
 import { ZERO_UUID } from "../../../src/base/uuid.ts";
 import type { ReadResult } from "../../../src/controller/http/read-table.ts";
 import { unknownName } from "../../../src/state/configs/config-key.ts";
-import { suggestion } from "../../../src/state/configs/similar-names.ts";
 import { TOPIC_CONFIGS } from "../../../src/state/configs/topic-config.ts";
 import { HttpError, kafkaError, requireNoError, unavailable } from "../http/kafka-error.ts";
 import { readVisible } from "../quorum/read-visible.ts";
@@ -35,6 +34,7 @@ import {
 import { topicJson } from "../routing/presentation.ts";
 import { ETAG_HEADER, type Route, route, withEtag } from "../routing/route.ts";
 import type { Call } from "../routing/route-context.ts";
+import { suggestion } from "../routing/similar-names.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
 import { withoutDuplicateNames } from "./config-calls.ts";
 
@@ -58,6 +58,7 @@ const list = route({
   method: "GET",
   path: TOPICS,
   operationId: "listTopics",
+  client: "topics.list",
   tag: "Topics",
   summary: "List topics",
   description: "In name order.",
@@ -101,6 +102,7 @@ const get = route({
   method: "GET",
   path: TOPIC,
   operationId: "getTopic",
+  client: "topics.get",
   tag: "Topics",
   summary: "Describe a topic",
   params: { topic_name: topicName },
@@ -153,6 +155,7 @@ const create = route({
   method: "POST",
   path: TOPICS,
   operationId: "createTopic",
+  client: "topics.create",
   tag: "Topics",
   summary: "Create a topic",
   description:
@@ -237,6 +240,7 @@ const addPartitions = route({
   method: "PATCH",
   path: TOPIC,
   operationId: "updateTopicPartitions",
+  client: "topics.addPartitions",
   tag: "Topics",
   summary: "Add partitions to a topic",
   params: { topic_name: topicName },
@@ -283,6 +287,7 @@ const remove = route({
   method: "DELETE",
   path: TOPIC,
   operationId: "deleteTopic",
+  client: "topics.delete",
   tag: "Topics",
   summary: "Delete a topic",
   params: { topic_name: topicName },

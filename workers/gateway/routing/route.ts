@@ -69,6 +69,11 @@ interface RouteDeclaration {
   /** In OpenAPI's notation: `{name}` is a parameter. */
   readonly path: string;
   readonly operationId: string;
+  /**
+   * The area and the name of the method that `npm run generate` adds to the client, such as "topics.create". Null when the
+   * client has a hand-written method or none.
+   */
+  readonly client: `${string}.${string}` | null;
   readonly tag: Tag;
   readonly summary: string;
   readonly description?: string;
@@ -204,7 +209,7 @@ export const TAGS = {
   Partitions: "Partition reassignments and leader elections.",
   Operations:
     "Plans and operations that move many replicas: decommission, rebalance, replication factor.",
-  Security: "Access tokens, delegation tokens, access control lists and SCRAM users.",
+  Security: "Access tokens, access control lists and SCRAM users.",
   Quotas: "Client quotas.",
   Features: "Finalized feature levels.",
   Quorum: "The controllers.",

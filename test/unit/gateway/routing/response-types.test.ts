@@ -11,6 +11,7 @@ const DECLARATION = {
   operationId: "listItems",
   tag: "Cluster",
   summary: "List items",
+  client: null,
   responses: { 200: { description: "The items.", schema: ITEMS } },
   permission: null,
 } as const;

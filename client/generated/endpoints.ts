@@ -1,9 +1,9 @@
 // Generated from the gateway's OpenAPI document by `npm run generate`. Do not edit.
 
-import type { Endpoint } from "../http/operation.ts";
+import type { EndpointDeclaration } from "../http/endpoint.ts";
 import type * as types from "./types.ts";
 
-/** The response body of each operation; null when it has none. */
+/** The response body of each endpoint; null when it has none. */
 export interface Responses {
   createCluster: types.KafkaClusterCreated;
   listClusters: types.KafkaClusterList;
@@ -108,12 +108,6 @@ export interface Responses {
   revokeAccessToken: null;
   rotateAccessToken: types.KafkaAccessTokenShown;
   getCaller: types.KafkaCaller;
-  listDelegationTokens: types.KafkaDelegationTokenList;
-  createDelegationToken: types.KafkaDelegationToken;
-  getDelegationToken: types.KafkaDelegationToken;
-  removeDelegationToken: null;
-  renewDelegationToken: types.KafkaDelegationTokenExpiration;
-  expireDelegationToken: types.KafkaDelegationTokenExpiration;
   searchAcls: types.KafkaAclList;
   createAcl: null;
   deleteAcls: types.KafkaAclsDeleted;
@@ -148,7 +142,7 @@ export interface Responses {
   getOpenApi: { readonly [name: string]: unknown };
 }
 
-export const ENDPOINTS: Readonly<Record<keyof Responses, Endpoint>> = {
+export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> = {
   createCluster: { method: "POST", path: "/kafka/v3/clusters" },
   listClusters: { method: "GET", path: "/kafka/v3/clusters" },
   getCluster: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}" },
@@ -542,34 +536,6 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, Endpoint>> = {
     path: "/kafka/v3/clusters/{cluster_id}/access-tokens/{token_id}/rotation",
   },
   getCaller: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/caller" },
-  listDelegationTokens: {
-    method: "GET",
-    path: "/kafka/v3/clusters/{cluster_id}/delegation-tokens",
-  },
-  createDelegationToken: {
-    method: "POST",
-    path: "/kafka/v3/clusters/{cluster_id}/delegation-tokens",
-    takesKey: true,
-  },
-  getDelegationToken: {
-    method: "GET",
-    path: "/kafka/v3/clusters/{cluster_id}/delegation-tokens/{token_id}",
-  },
-  removeDelegationToken: {
-    method: "DELETE",
-    path: "/kafka/v3/clusters/{cluster_id}/delegation-tokens/{token_id}",
-    takesKey: true,
-  },
-  renewDelegationToken: {
-    method: "POST",
-    path: "/kafka/v3/clusters/{cluster_id}/delegation-tokens/{token_id}/renewal",
-    takesKey: true,
-  },
-  expireDelegationToken: {
-    method: "POST",
-    path: "/kafka/v3/clusters/{cluster_id}/delegation-tokens/{token_id}/expiration",
-    takesKey: true,
-  },
   searchAcls: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/acls", takesOffset: true },
   createAcl: { method: "POST", path: "/kafka/v3/clusters/{cluster_id}/acls", takesKey: true },
   deleteAcls: { method: "DELETE", path: "/kafka/v3/clusters/{cluster_id}/acls", takesKey: true },
