@@ -66,8 +66,10 @@ export class RequestShell {
 }
 
 async function curl(args: string[]): Promise<string> {
+  // A token can start with a dash. Unlike curl, `parseArgs` accepts such a value only after "=".
+  const joined = args.join("\0").replace("--oauth2-bearer\0", "--oauth2-bearer=").split("\0");
   const { values, positionals } = parseArgs({
-    args,
+    args: joined,
     options: CURL_OPTIONS,
     allowPositionals: true,
   });
