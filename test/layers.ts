@@ -14,6 +14,9 @@ export const LAYERS = [
 
 export type Layer = (typeof LAYERS)[number];
 
+/** The layers that need only Node. */
+const NODE_LAYERS: readonly Layer[] = ["unit", "sim", "process"];
+
 /**
  * The quick tests, which plain `npm test` runs: those files of the layers `unit`, `sim` and `process` that together take a
  * minute on two cores. They run as the Vitest project `quick`, without the global setup of their layer.
@@ -60,9 +63,13 @@ export function selectTests(args: readonly string[]): Selection {
   const own: readonly string[] = [...LAYERS, "--long", "--skip-quick", "--resume"];
   const vitestArgs = args.filter((arg) => !own.includes(arg));
   const hasPath = vitestArgs.some((arg) => /^(\.\/)?test(\/|$)/.test(arg));
+  const isLong = args.some((arg) => arg === "--long" || arg.includes(".long"));
+  // A filter would silently miss the matching tests that are not quick.
+  const isFiltered = vitestArgs.some((arg) => !arg.startsWith("-"));
+  const withoutPath = isLong || isFiltered ? NODE_LAYERS : (["quick"] as const);
   return {
-    projects: layers.length > 0 ? layers : hasPath ? LAYERS : ["quick"],
-    isLong: args.some((arg) => arg === "--long" || arg.includes(".long")),
+    projects: layers.length > 0 ? layers : hasPath ? LAYERS : withoutPath,
+    isLong,
     skipsQuick: args.includes("--skip-quick"),
     isResumed: args.includes("--resume"),
     vitestArgs,

@@ -34,6 +34,12 @@ test("the commands in the section Test of the README run each file once, except 
   );
 });
 
+test("a filter or --long selects among all tests that need only Node", () => {
+  for (const args of [["recovery"], ["-t", "a title"], ["--long"]])
+    expect(selectTests(args).projects).toEqual(["unit", "sim", "process"]);
+  expect(selectTests(["--reporter=dot"]).projects).toEqual(["quick"]);
+});
+
 test("each pattern of the quick tests matches a file", () => {
   expect(QUICK_TESTS.filter((pattern) => globSync(pattern, { cwd: ROOT }).length === 0)).toEqual(
     [],

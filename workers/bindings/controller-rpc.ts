@@ -37,7 +37,7 @@ export type CallResult = { readonly controllerIds: readonly number[] } & (
   | { readonly error: string }
 );
 
-/** The process with the controller, for a gateway in a process of its own (`gateway-entrypoint.ts`). */
+/** The process with the controller, for a gateway in a process of its own (`machine/call-entrypoint.ts`). */
 export interface ControllerProcess {
   controllerIds(): Promise<readonly number[]>;
   /** Calls the controller of the process, or relays the call to another one. */
