@@ -28,7 +28,8 @@ const CREATION: Step = {
   name: "create a temporary cluster",
   run: (trial) => trial.createCluster(),
   advice:
-    "Check that --url is the address that `wrangler deploy` has printed, and that the token is the one that it has uploaded.",
+    "Check that --url is the address that `wrangler deploy` or `npm run dev` has printed, without a path, and that the token is its BOOTSTRAP_TOKEN. " +
+    "The test needs such a deployment: for `quorate start` and controllers on machines, run `quorate doctor`.",
 };
 
 const CHECKS: readonly Step[] = [

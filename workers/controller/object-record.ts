@@ -36,6 +36,7 @@ export async function storeRecord(
     if (!hasStarted || (isSame && record.state === "active")) return;
     await storage.sync();
     forgetHostFaults(controllerIdOfName(id.name), record.key);
-    ctx.abort(`cluster ${record.name} has changed`);
+    // The runtime logs the reason as an uncaught error.
+    ctx.abort(`Expected restart: cluster ${record.name} was changed or deleted`);
   });
 }
