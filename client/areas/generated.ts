@@ -313,7 +313,7 @@ export class BrokersEndpoints extends Area {
    */
   list(
     options: common.ReadOptions & {
-      /** Include heartbeat_age_ms. Not with at_offset. Default: false. */
+      /** Include heartbeat_age_ms and metadata_offset. Not with at_offset. Default: false. */
       readonly includeHeartbeatAge?: boolean | undefined;
     } = {},
   ): Listing<types.KafkaBrokerList> {
@@ -327,7 +327,8 @@ export class BrokersEndpoints extends Area {
   /**
    * Register a broker. The broker is fenced until its heartbeats report that it has read the
    * log up to its registration. Registering the same incarnation again returns the same broker
-   * epoch. The id must not be that of a voter.
+   * epoch. After a crash, the registration is refused with 40904 until the session of the
+   * previous process has expired.
    * @returns Registered.
    */
   register(
@@ -356,7 +357,7 @@ export class BrokersEndpoints extends Area {
   get(
     brokerId: number,
     options: common.ReadOptions & {
-      /** Include heartbeat_age_ms. Not with at_offset. Default: false. */
+      /** Include heartbeat_age_ms and metadata_offset. Not with at_offset. Default: false. */
       readonly includeHeartbeatAge?: boolean | undefined;
     } = {},
   ): Promise<ApiResponse<types.KafkaBroker>> {
@@ -390,19 +391,6 @@ export class BrokersEndpoints extends Area {
   }
 
   /**
-   * Send a broker heartbeat. Send one every two seconds. A broker without a heartbeat for
-   * broker.session.timeout.ms (default: 9000) is fenced.
-   * @returns The state of the broker.
-   */
-  heartbeat(
-    brokerId: number,
-    body: types.SendHeartbeatRequest,
-    options: common.WriteOptions = {},
-  ): Promise<ApiResponse<types.KafkaBrokerHeartbeat>> {
-    return this.calls.call("sendHeartbeat", { params: { broker_id: brokerId }, body }, options);
-  }
-
-  /**
    * List the partitions with a replica on a broker.
    * @returns A page of partitions, ordered by topic id.
    */
@@ -422,6 +410,66 @@ export class BrokersEndpoints extends Area {
     options: common.ReadOptions & common.PageOptions = {},
   ): Listing<types.KafkaReplicaList> {
     return this.calls.list("listBrokerReplicas", { params: { broker_id: brokerId } }, options);
+  }
+
+  /**
+   * Send a broker heartbeat. Send one every two seconds. A broker without a heartbeat for
+   * broker.session.timeout.ms (default: 9000) is fenced.
+   * @returns The state of the broker.
+   */
+  heartbeat(
+    brokerId: number,
+    body: types.SendHeartbeatRequest,
+    options: common.CallOptions = {},
+  ): Promise<ApiResponse<types.KafkaBrokerHeartbeat>> {
+    return this.calls.call("sendHeartbeat", { params: { broker_id: brokerId }, body }, options);
+  }
+
+  /**
+   * Change the ISRs of partitions that the broker leads. A change is made only if both epochs
+   * are current. The errors of a partition are UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION,
+   * NOT_CONTROLLER, FENCED_LEADER_EPOCH, INVALID_UPDATE_VERSION, INVALID_REQUEST,
+   * INELIGIBLE_REPLICA, NEW_LEADER_ELECTED. All but the last change nothing.
+   * @returns The result for each partition, in the order of the request.
+   */
+  changeIsrs(
+    brokerId: number,
+    body: types.ChangeIsrsRequest,
+    options: common.CallOptions = {},
+  ): Promise<ApiResponse<types.KafkaIsrChangeResultList>> {
+    return this.calls.call("changeIsrs", { params: { broker_id: brokerId }, body }, options);
+  }
+
+  /**
+   * Report the log directories of the broker's replicas. Send it for each replica whose entry
+   * in directory_ids is not the directory that holds it, for example after a disk was
+   * replaced. A replica on a directory that is not registered cannot lead. The errors of a
+   * partition are UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION and NOT_LEADER_OR_FOLLOWER.
+   * @returns The result for each partition, in the order of the request.
+   */
+  assignDirectories(
+    brokerId: number,
+    body: types.AssignDirectoriesRequest,
+    options: common.CallOptions = {},
+  ): Promise<ApiResponse<types.KafkaDirectoryAssignmentResultList>> {
+    return this.calls.call("assignDirectories", { params: { broker_id: brokerId }, body }, options);
+  }
+
+  /**
+   * Allocate a block of producer ids. No id is allocated twice, also across brokers and
+   * failovers.
+   * @returns The block.
+   */
+  allocateProducerIds(
+    brokerId: number,
+    brokerEpoch: types.AllocateProducerIdsRequest["broker_epoch"],
+    options: common.CallOptions = {},
+  ): Promise<ApiResponse<types.KafkaProducerIdBlock>> {
+    return this.calls.call(
+      "allocateProducerIds",
+      { params: { broker_id: brokerId }, body: { broker_epoch: brokerEpoch } },
+      options,
+    );
   }
 
   /** Let decommissioned brokers get replicas again. Moves nothing. A rebalance fills them. */

@@ -144,12 +144,9 @@ export class Calls {
     const cluster = isOfCluster
       ? { cluster_id: clusterParameter(await this.clusterId(options)) }
       : {};
-    // Each success with a key is stored in the log. Heartbeats are frequent, and safe to repeat.
-    const isKeyed = id !== "sendHeartbeat" || options.idempotencyKey !== undefined;
-    const key =
-      endpoint.takesKey && isKeyed
-        ? { "Idempotency-Key": options.idempotencyKey ?? newKey() }
-        : undefined;
+    const key = endpoint.takesKey
+      ? { "Idempotency-Key": options.idempotencyKey ?? newKey() }
+      : undefined;
     const { ifMatch, ifNoneMatch } = options;
     const guard = ifMatch === undefined ? undefined : { "If-Match": ifMatch };
     const known = ifNoneMatch === undefined ? undefined : { "If-None-Match": ifNoneMatch };

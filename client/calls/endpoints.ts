@@ -30,6 +30,10 @@ const REPEATABLE: readonly EndpointId[] = [
   "throttleOperation",
   "decommissionBrokers",
   "recommissionBrokers",
+  "sendHeartbeat",
+  "changeIsrs",
+  "assignDirectories",
+  "allocateProducerIds",
 ];
 
 export function endpointOf(id: EndpointId): Endpoint {

@@ -53,9 +53,12 @@ export interface Responses {
   unregisterBroker: types.KafkaBrokerUnregistration;
   getBroker: types.KafkaBroker;
   decommissionBroker: types.KafkaBrokerRemoval;
-  sendHeartbeat: types.KafkaBrokerHeartbeat;
   listBrokerPartitions: types.KafkaPartitionList;
   listBrokerReplicas: types.KafkaReplicaList;
+  sendHeartbeat: types.KafkaBrokerHeartbeat;
+  changeIsrs: types.KafkaIsrChangeResultList;
+  assignDirectories: types.KafkaDirectoryAssignmentResultList;
+  allocateProducerIds: types.KafkaProducerIdBlock;
   listAllTopicConfigs: types.KafkaTopicConfigList;
   alterConfigsOfTopics: null | types.TopicConfigFailures;
   listTopicConfigs: types.KafkaTopicConfigList;
@@ -306,11 +309,6 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "DELETE",
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}",
   },
-  sendHeartbeat: {
-    method: "POST",
-    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/heartbeats",
-    takesKey: true,
-  },
   listBrokerPartitions: {
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/partitions",
@@ -320,6 +318,22 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/partition-replicas",
     takesOffset: true,
+  },
+  sendHeartbeat: {
+    method: "POST",
+    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/heartbeats",
+  },
+  changeIsrs: {
+    method: "POST",
+    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/isr-changes",
+  },
+  assignDirectories: {
+    method: "POST",
+    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/directory-assignments",
+  },
+  allocateProducerIds: {
+    method: "POST",
+    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/producer-id-blocks",
   },
   listAllTopicConfigs: {
     method: "GET",

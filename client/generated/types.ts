@@ -129,6 +129,11 @@ export interface KafkaBroker {
    * of the active controller if that is shorter; null without a session.
    */
   readonly heartbeat_age_ms?: number | null | undefined;
+  /**
+   * Only with include_heartbeat_age. The offset that the last heartbeat has reported; null if
+   * there was none since the broker was unfenced or the controller elected.
+   */
+  readonly metadata_offset?: number | null | undefined;
   readonly log_dirs: readonly string[];
   readonly configs: { readonly related: string };
   readonly partition_replicas: { readonly related: string };
@@ -140,28 +145,9 @@ export interface KafkaBrokerList {
   readonly data: readonly KafkaBroker[];
 }
 
-export interface KafkaBrokerRegistration {
-  readonly kind: "KafkaBrokerRegistration";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
-  readonly cluster_id: string;
-  readonly broker_id: number;
-  readonly broker_epoch: number;
-  readonly incarnation_id: string;
-  readonly log_dirs: readonly string[];
-}
-
 export interface KafkaBrokerUnregistration {
   readonly cluster_id: string;
   readonly broker_id: number;
-}
-
-export interface KafkaBrokerHeartbeat {
-  readonly kind: "KafkaBrokerHeartbeat";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
-  readonly cluster_id: string;
-  readonly is_caught_up: boolean;
-  readonly is_fenced: boolean;
-  readonly should_shut_down: boolean;
 }
 
 export interface KafkaController {
@@ -414,6 +400,97 @@ export interface KafkaQuorumVoterList {
   readonly kind: "KafkaQuorumVoterList";
   readonly metadata: { readonly self: string; readonly next: string | null };
   readonly data: readonly QuorumReplica[];
+}
+
+export interface KafkaBrokerRegistration {
+  readonly kind: "KafkaBrokerRegistration";
+  readonly metadata: { readonly self: string; readonly resource_name: string };
+  readonly cluster_id: string;
+  /** The node id of the broker. */
+  readonly broker_id: number;
+  /** The offset of the registration. It identifies this process in all further requests. */
+  readonly broker_epoch: number;
+  /** The id of this process, in Kafka's form. */
+  readonly incarnation_id: string;
+  /** The ids of the log directories, in Kafka's form. */
+  readonly log_dirs: readonly string[];
+}
+
+export interface HeartbeatWait {
+  /**
+   * metadata: the brokers in broker_ids have to report the offset. partitions: the controller
+   * is still removing the broker from its partitions. heartbeat: a further heartbeat, without
+   * want_fence.
+   */
+  readonly reason: "metadata" | "partitions" | "heartbeat";
+  /** The metadata offset to report; null for other reasons. */
+  readonly offset: number | null;
+  /** The brokers that have not reported the offset. */
+  readonly broker_ids: readonly number[];
+  /** The same as a sentence. */
+  readonly message: string;
+}
+
+export interface KafkaBrokerHeartbeat {
+  readonly kind: "KafkaBrokerHeartbeat";
+  readonly metadata: { readonly self: string; readonly resource_name: string };
+  readonly cluster_id: string;
+  /** Whether current_metadata_offset has reached the registration of the broker. */
+  readonly is_caught_up: boolean;
+  /** A fenced broker is not elected, and cannot join an ISR. */
+  readonly is_fenced: boolean;
+  /**
+   * True when the controlled shutdown is complete. The broker stops, and its next process can
+   * register at once.
+   */
+  readonly should_shut_down: boolean;
+  /**
+   * Why the broker is still fenced, or not yet fenced or shut down as requested; null if
+   * nothing is pending.
+   */
+  readonly waiting_for: HeartbeatWait | null;
+}
+
+export interface KafkaIsrChangeResultList {
+  readonly kind: "KafkaIsrChangeResultList";
+  readonly metadata: { readonly self: string; readonly next: string | null };
+  readonly data: readonly {
+    /** The id of the topic. */
+    readonly topic_id: string;
+    /** The index of the partition. */
+    readonly partition_id: number;
+    /** The Kafka name of the error; null on success. */
+    readonly error: string | null;
+    /** The reason and the remedy; null on success. */
+    readonly message: string | null;
+    /** The partition epoch after the change; null with an error. */
+    readonly partition_epoch: number | null;
+  }[];
+}
+
+export interface KafkaDirectoryAssignmentResultList {
+  readonly kind: "KafkaDirectoryAssignmentResultList";
+  readonly metadata: { readonly self: string; readonly next: string | null };
+  readonly data: readonly {
+    /** The id of the topic. */
+    readonly topic_id: string;
+    /** The index of the partition. */
+    readonly partition_id: number;
+    /** The Kafka name of the error; null on success. */
+    readonly error: string | null;
+    /** The reason and the remedy; null on success. */
+    readonly message: string | null;
+  }[];
+}
+
+export interface KafkaProducerIdBlock {
+  readonly kind: "KafkaProducerIdBlock";
+  readonly metadata: { readonly self: string; readonly resource_name: string };
+  readonly cluster_id: string;
+  /** The first id of the block. */
+  readonly first_producer_id: number;
+  /** The number of consecutive ids. */
+  readonly size: number;
 }
 
 export interface KafkaStopCheck {
@@ -1649,12 +1726,14 @@ export type AlterBrokerConfigsRequest = AlterClusterConfigsRequest;
 /**
  * The request body of registerBroker ("Register a broker"). The broker is fenced until its
  * heartbeats report that it has read the log up to its registration. Registering the same
- * incarnation again returns the same broker epoch. The id must not be that of a voter.
+ * incarnation again returns the same broker epoch. After a crash, the registration is
+ * refused with 40904 until the session of the previous process has expired.
  */
 export interface RegisterBrokerRequest {
+  /** The node id of the broker. No controller may have it. */
   readonly broker_id: number;
-  /** A Kafka UUID, new for each start of the broker. Default: a random UUID. */
   readonly incarnation_id?: string | undefined;
+  /** The addresses at which clients and other brokers reach this broker. */
   readonly listeners: readonly {
     readonly name: string;
     readonly host: string;
@@ -1662,9 +1741,19 @@ export interface RegisterBrokerRequest {
     /** Default: "PLAINTEXT". */
     readonly security_protocol?: "PLAINTEXT" | "SSL" | "SASL_PLAINTEXT" | "SASL_SSL" | undefined;
   }[];
+  /** The failure domain, across which replicas are spread. */
   readonly rack?: string | null | undefined;
-  /** The ids of the log directories. Default: one random UUID. */
+  /**
+   * A UUID for each disk, stored with its data, so that the controller notices a wiped disk.
+   * Default: the directories that this broker id already has, so the broker keeps its
+   * replicas.
+   */
   readonly log_dirs?: readonly string[] | undefined;
+  /**
+   * Reports a clean shutdown (KIP-966): the epoch of the previous process, only if that
+   * process has flushed all its data.
+   */
+  readonly previous_broker_epoch?: number | null | undefined;
   /** The supported features. Default: the finalized features of the cluster. */
   readonly features?:
     | readonly {
@@ -1680,13 +1769,86 @@ export interface RegisterBrokerRequest {
  * A broker without a heartbeat for broker.session.timeout.ms (default: 9000) is fenced.
  */
 export interface SendHeartbeatRequest {
+  /** The broker_epoch from the registration of this process. */
   readonly broker_epoch: number;
-  /** The offset up to which the broker has read the metadata log. */
+  /**
+   * The last offset of the metadata that the broker has applied. Its own unfencing and the
+   * controlled shutdowns of other brokers wait for it.
+   */
   readonly current_metadata_offset: number;
-  /** Default: false. */
+  /**
+   * Asks to be fenced, or to stay so. With want_shut_down, the shutdown does not wait for
+   * other brokers. Default: false.
+   */
   readonly want_fence?: boolean | undefined;
-  /** Default: false. */
+  /** Asks for a controlled shutdown. Repeat it until should_shut_down is true. Default: false. */
   readonly want_shut_down?: boolean | undefined;
+  /** The registered directories that have failed (KIP-858). Their replicas go offline. */
+  readonly offline_log_dirs?: readonly string[] | undefined;
+  /** The directories that get no new replicas (KIP-1066). Default: unchanged. */
+  readonly cordoned_log_dirs?: readonly string[] | undefined;
+}
+
+/**
+ * The request body of changeIsrs ("Change the ISRs of partitions that the broker leads"). A
+ * change is made only if both epochs are current. The errors of a partition are
+ * UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION, NOT_CONTROLLER, FENCED_LEADER_EPOCH,
+ * INVALID_UPDATE_VERSION, INVALID_REQUEST, INELIGIBLE_REPLICA, NEW_LEADER_ELECTED. All but
+ * the last change nothing.
+ */
+export interface ChangeIsrsRequest {
+  /** The broker_epoch from the registration of this process. */
+  readonly broker_epoch: number;
+  /** At most 250 partitions. Each succeeds or fails by itself. */
+  readonly partitions: readonly {
+    readonly topic_id: string;
+    /** The index of the partition. */
+    readonly partition_id: number;
+    /** The current leader epoch of the partition. */
+    readonly leader_epoch: number;
+    /** The current partition epoch. */
+    readonly partition_epoch: number;
+    /** The whole new ISR, with the leader. */
+    readonly isr: readonly {
+      /** The id of the member. */
+      readonly broker_id: number;
+      /**
+       * The epoch that the follower has sent with its fetch. Give it for each new member: it is
+       * refused if it has restarted since, and may have lost data.
+       */
+      readonly broker_epoch?: number | undefined;
+    }[];
+    /** 1 while the leader still recovers from an unclean election (KIP-704). Default: 0. */
+    readonly leader_recovery_state?: number | undefined;
+  }[];
+}
+
+/**
+ * The request body of assignDirectories ("Report the log directories of the broker's
+ * replicas"). Send it for each replica whose entry in directory_ids is not the directory
+ * that holds it, for example after a disk was replaced. A replica on a directory that is not
+ * registered cannot lead. The errors of a partition are UNKNOWN_TOPIC_ID,
+ * UNKNOWN_TOPIC_OR_PARTITION and NOT_LEADER_OR_FOLLOWER.
+ */
+export interface AssignDirectoriesRequest {
+  /** The broker_epoch from the registration of this process. */
+  readonly broker_epoch: number;
+  /** At most 250 partitions. Each succeeds or fails by itself. */
+  readonly partitions: readonly {
+    readonly topic_id: string;
+    /** The index of the partition. */
+    readonly partition_id: number;
+    readonly directory_id: string;
+  }[];
+}
+
+/**
+ * The request body of allocateProducerIds ("Allocate a block of producer ids"). No id is
+ * allocated twice, also across brokers and failovers.
+ */
+export interface AllocateProducerIdsRequest {
+  /** The broker_epoch from the registration of this process. */
+  readonly broker_epoch: number;
 }
 
 /**
@@ -1819,10 +1981,6 @@ export interface StartOperationRequest {
   readonly rate_bytes_per_second?: number | undefined;
   /** The concurrent moves from and to each broker. Default: 5. */
   readonly max_moves_per_broker?: number | undefined;
-  /**
-   * A Kafka UUID. If the latest operation has this id, the request only describes it. Default:
-   * a random UUID.
-   */
   readonly operation_id?: string | undefined;
   /** Default: false. */
   readonly validate_only?: boolean | undefined;

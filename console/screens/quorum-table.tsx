@@ -53,9 +53,21 @@ export function brokerNodes(
   return brokers.map((broker) => {
     const state = brokerState(broker);
     const node = nodeOf(broker.broker_id, state, live, "observers");
-    if (state !== "active") return { ...node, state, isHealthy: false };
-    return node.fetchAgeMs === null ? { ...node, state, isHealthy: true } : node;
+    if (state === "active" && node.fetchAgeMs !== null) return node;
+    return { ...fromHeartbeat(node, broker, live), state, isHealthy: state === "active" };
   });
+}
+
+/** A broker on HTTP does not fetch from the leader, and reports its offset in heartbeats. */
+function fromHeartbeat(
+  node: QuorumNode,
+  broker: KafkaBroker,
+  live: KafkaQuorum | null,
+): QuorumNode {
+  const { metadata_offset: offset = null, heartbeat_age_ms: fetchAgeMs = null } = broker;
+  if (live === null || node.fetchAgeMs !== null) return node;
+  const lag = offset === null ? null : Math.max(live.high_watermark - 1 - offset, 0);
+  return { ...node, lag, fetchAgeMs };
 }
 
 /** An observer with the id of a voter has another directory, and does not count for it. */
@@ -175,7 +187,24 @@ export function ObserverTable({
   quorum: QuorumView;
   brokers: readonly KafkaBroker[];
 }) {
-  const nodes = brokerNodes(quorum, brokers);
+  const fetchingIds = quorum.live?.observers.map((one) => one.replica_id);
+  const hasOthers = brokers.some((one) => fetchingIds?.includes(one.broker_id) === false);
+  // Heartbeats are not in the log, so `brokers` is not read again after them.
+  const heard = useQuery(
+    [hasOthers],
+    async (read) =>
+      hasOthers && read.atOffset === undefined
+        ? api()
+            .brokers.list({ ...read, includeHeartbeatAge: true })
+            .all()
+        : [],
+    { reloadOn: "timer", pauseMs: 2000 },
+  );
+  const heartbeats = new Map(heard.value?.map((one) => [one.broker_id, one]));
+  const nodes = brokerNodes(
+    quorum,
+    brokers.map((one) => ({ ...heartbeats.get(one.broker_id), ...one })),
+  );
   if (nodes.length === 0) return <p class="note">None is registered.</p>;
   if (nodes.length > MAX_BROKERS) nodes.sort((a, b) => Number(a.isHealthy) - Number(b.isHealthy));
   return (

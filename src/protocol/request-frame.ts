@@ -92,7 +92,7 @@ function isDivisibleApi(name: ApiName): name is DivisibleApi {
   return name in PARTS;
 }
 
-const ENTRIES_PER_PART = 250;
+export const ENTRIES_PER_PART = 250;
 /** A smaller request is decoded as a whole. It has no more valid entries than about one part. */
 const MIN_DIVIDED_BYTES = { alterPartition: 8192, assignReplicasToDirs: 5 * ENTRIES_PER_PART };
 

@@ -3,6 +3,8 @@
 import { backupRoutes } from "./routes/backups.ts";
 import { brokerConfigRoutes } from "./routes/broker-configs.ts";
 import { brokerRemovalRoutes } from "./routes/broker-removals.ts";
+import { brokerReplicaRoutes } from "./routes/broker-replicas.ts";
+import { brokerSessionRoutes } from "./routes/broker-sessions.ts";
 import { brokerRoutes } from "./routes/brokers.ts";
 import { clusterHealthRoutes } from "./routes/cluster-health.ts";
 import { clusterRoutes } from "./routes/clusters.ts";
@@ -46,6 +48,8 @@ export const CLUSTER_ROUTES: readonly Route[] = [
   ...restartRoutes,
   ...brokerConfigRoutes,
   ...brokerRoutes,
+  ...brokerSessionRoutes,
+  ...brokerReplicaRoutes,
   ...topicConfigRoutes,
   ...groupConfigRoutes,
   ...reassignmentRoutes,

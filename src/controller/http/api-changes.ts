@@ -3,7 +3,7 @@
 import * as v from "valibot";
 import type { Steps } from "../../base/steps.ts";
 import type { InputOf } from "../../limits/call-input.ts";
-import { APIS, type Api, type RequestOf } from "../../protocol/apis.ts";
+import { APIS, type Api } from "../../protocol/apis.ts";
 import { withDefaults } from "../../protocol/codec.ts";
 import { BATCH_TOO_LARGE } from "../../state/model/decision.ts";
 import { PRECONDITION, WRITE_API, type WrittenReply } from "../api/api.ts";
@@ -14,7 +14,7 @@ import { KafkaApiRequest } from "../kafka/kafka-api-request.ts";
 import { isTooLarge } from "../kafka/request-size.ts";
 import { hasUnknownEnumValue } from "../kafka/unknown-enum-values.ts";
 import { replyToGateway } from "../quorum/responder.ts";
-import type { Turn } from "../requests/request.ts";
+import type { Heartbeat, Turn } from "../requests/request.ts";
 import { CHANGE_SENDER, gatewayCall, type Send } from "./call-entry.ts";
 import { activeOf, type ChangeParts, gatewayResponder } from "./gateway-change.ts";
 import { replayStoredResponse } from "./idempotent-changes.ts";
@@ -51,7 +51,7 @@ class WriteRequest extends KafkaApiRequest {
   readonly #write: Write;
 
   constructor(parts: HandlerParts, write: Write, reply: Send<WrittenReply>) {
-    const { api: name, idempotency } = write;
+    const { api: name } = write;
     const api: Api = APIS[name];
     const responder = gatewayResponder<WrittenReply>(parts.replica, reply, (response, at) => {
       return { kind: "written", api: name, body: normalized(api.response, response), ...at };
@@ -65,11 +65,8 @@ class WriteRequest extends KafkaApiRequest {
       responder: { awaitsBrokers: api.forwardable, ...responder },
     });
     this.#write = write;
-    if (name !== "brokerHeartbeat") return;
-    this.heartbeat = {
-      request: normalized(api.request, write.body) as RequestOf<typeof name>,
-      isStored: idempotency !== undefined && idempotency.isOnlyAttempt !== true,
-    };
+    if (name === "brokerHeartbeat")
+      this.heartbeat = normalized(api.request, write.body) as Heartbeat;
   }
 
   override load(caller: Caller): Steps<void> | undefined {

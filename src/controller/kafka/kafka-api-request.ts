@@ -5,7 +5,7 @@ import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import { WorkCost } from "../../base/work-budget.ts";
 import { requestMemoryBytes } from "../../limits/memory-budget.ts";
-import { APIS, type ApiName, type RequestOf } from "../../protocol/apis.ts";
+import { APIS } from "../../protocol/apis.ts";
 import { authorizationRefusal, isBrokerApi } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
 import type { Responder } from "../quorum/responder.ts";
@@ -53,7 +53,7 @@ export class KafkaApiRequest implements Request {
     this.responder = received.responder;
     this.isAudited = isAudited(api);
     this.isEssential = isBrokerApi(api);
-    this.heartbeat = heartbeatOf(api, body);
+    this.heartbeat = api === "brokerHeartbeat" ? (body as Heartbeat) : undefined;
     this.parts = parts;
     this.body = body;
     this.#received = received;
@@ -121,9 +121,4 @@ export class KafkaApiRequest implements Request {
   #presentedHmac({ mayRequestTokens }: Caller): Uint8Array | undefined {
     return mayRequestTokens ? (this.body as { readonly hmac?: Uint8Array }).hmac : undefined;
   }
-}
-
-function heartbeatOf(api: ApiName, body: object): Heartbeat | undefined {
-  if (api !== "brokerHeartbeat") return undefined;
-  return { request: body as RequestOf<typeof api>, isStored: false };
 }

@@ -4,7 +4,10 @@ import type * as v from "valibot";
 import type { Steps } from "../../base/steps.ts";
 import type { InputOf } from "../../limits/call-input.ts";
 import type { AuthorizedAction } from "../../state/acls/authorizer.ts";
-import type { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
+import type {
+  BrokerSessions,
+  ReadonlyBrokerSessions,
+} from "../../state/brokers/broker-sessions.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
 import type { ClusterCounts } from "../../state/table/cluster-counts.ts";
 import type { QuorumDescription } from "../api/read-result.ts";
@@ -29,7 +32,8 @@ export interface ReadContext {
   readonly plans: PlanCache;
   /** Undefined unless this controller is active. */
   readonly sessions:
-    | Pick<BrokerSessions, "isOverdue" | "maxHeartbeatAgeMs" | "sinceContactMs">
+    | (ReadonlyBrokerSessions &
+        Pick<BrokerSessions, "isOverdue" | "maxHeartbeatAgeMs" | "metadataOffset">)
     | undefined;
   quorum(): QuorumDescription;
   /** The counts at the offset of the read; null when they have to be counted. */

@@ -11,12 +11,18 @@ import {
   shortText,
 } from "../../limits/call-input.ts";
 import { AclOperation } from "../../protocol/acl-vocabulary.ts";
+import { heartbeatWait } from "../../state/brokers/heartbeat-wait.ts";
 import { SUPPORTED_FEATURES } from "../../state/features/features.ts";
 import type { MetadataView, TopicState } from "../../state/model/metadata-view.ts";
 import { MinIsr } from "../../state/partitions/min-isr.ts";
 import { PAGE } from "../api/api.ts";
 import type { ClusterResult, DescribedPartition } from "../api/read-result.ts";
-import { clusterOperations, onTopic, topicOperations } from "../authorization/authorization.ts";
+import {
+  clusterOperations,
+  onCluster,
+  onTopic,
+  topicOperations,
+} from "../authorization/authorization.ts";
 import { etagOf, topicEtag } from "./etag.ts";
 import { metadataRead, type ReadContext, topicVisibility } from "./read-entry.ts";
 import { describePartition } from "./read-lists.ts";
@@ -74,7 +80,7 @@ export const clusterReads = {
     isCached: true,
     run: (view, { brokerId }) => ({ broker: view.broker(brokerId) }),
   }),
-  /** The ages by broker id; null for a broker without a session. */
+  /** By broker id: the age of the last heartbeat, null without a session; and its metadata offset, if there is one. */
   heartbeats: metadataRead({
     input: {},
     permission: describeCluster,
@@ -84,7 +90,22 @@ export const clusterReads = {
         // A heartbeat can arrive while the read waits for its barrier.
         return [broker.brokerId, ageMs === null ? null : Math.max(Math.round(ageMs), 0)] as const;
       });
-      return { agesMs: Object.fromEntries(ages) };
+      const offsets = view
+        .brokers()
+        .map((broker) => [broker.brokerId, sessions?.metadataOffset(broker) ?? -1] as const)
+        .filter(([, offset]) => offset >= 0);
+      return { agesMs: Object.fromEntries(ages), offsets: Object.fromEntries(offsets) };
+    },
+  }),
+  /** Explains the response to a request of a broker, which need not have the permission to describe the cluster. */
+  "broker-session": metadataRead({
+    input: { brokerId: int32, metadataOffset: integer(-1) },
+    permission: () => onCluster(AclOperation.CLUSTER_ACTION),
+    run(view, { brokerId, metadataOffset }, { sessions }) {
+      const broker = view.broker(brokerId);
+      const wait =
+        broker && sessions ? heartbeatWait(view, sessions, broker, metadataOffset) : null;
+      return { broker, wait };
     },
   }),
   topics: metadataRead({

@@ -7,7 +7,10 @@ import type { WriteApi } from "../api/api.ts";
 
 /** All changes but the routine requests of brokers. */
 type AuditedApi =
-  | Exclude<WriteApi, "brokerHeartbeat">
+  | Exclude<
+      WriteApi,
+      "brokerHeartbeat" | "alterPartition" | "allocateProducerIds" | "assignReplicasToDirs"
+    >
   | "alterConfigs"
   | "controllerRegistration"
   | `${"create" | "renew" | "expire"}DelegationToken`;

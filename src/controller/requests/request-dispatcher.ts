@@ -190,9 +190,9 @@ export class RequestDispatcher {
     const { leadership, scheduler } = this.#parts;
     const scope = leadership.active?.scope;
     if (scope === undefined) return true;
-    if (heartbeat.isStored || scheduler.isAdmissionBehind) return false;
+    if (scheduler.isAdmissionBehind) return false;
     const context = departureContext(scope, scheduler.nowMs);
-    return isRoutineHeartbeat(heartbeat.request, scope.metadata.view(), context);
+    return isRoutineHeartbeat(heartbeat, scope.metadata.view(), context);
   }
 
   #countHeartbeat({ request: { heartbeat }, owner }: Queued, change: 1 | -1): void {
@@ -205,8 +205,8 @@ export class RequestDispatcher {
 }
 
 /** Contains the owner, so that a client cannot delay the heartbeats of a broker by sending some in its name. */
-function heartbeatKey({ request }: Heartbeat, owner: string): string {
-  return `${request.brokerId} ${owner}`;
+function heartbeatKey({ brokerId }: Heartbeat, owner: string): string {
+  return `${brokerId} ${owner}`;
 }
 
 /** Availability depends on the requests of brokers, so they are queued even if clients have exhausted the memory. */

@@ -19,11 +19,7 @@ export interface HttpSender {
 }
 
 /** A heartbeat, which does not wait for other tasks if it changes nothing. */
-export interface Heartbeat {
-  readonly request: RequestOf<"brokerHeartbeat">;
-  /** True when its response is stored under an idempotency key, which appends a record. */
-  readonly isStored: boolean;
-}
+export type Heartbeat = RequestOf<"brokerHeartbeat">;
 
 /** What is known about a request once it has got its turn and is authenticated. */
 export interface Turn {

@@ -185,15 +185,18 @@ export class BrokerSessions {
     return session?.epoch === epoch ? session.controlledShutdownOffset : null;
   }
 
+  /** The offset from the last heartbeat of this incarnation; -1 without one. */
+  metadataOffset({ brokerId, epoch }: BrokerState): number {
+    const session = this.#sessions.get(brokerId);
+    return session?.epoch === epoch ? session.metadataOffset : -1;
+  }
+
   /** The lowest metadata offset of all active brokers; Infinity when there are none. */
   lowestActiveOffset(brokers: readonly BrokerState[]): number {
     let lowest = Number.POSITIVE_INFINITY;
     for (const broker of brokers) {
-      const { brokerId, epoch, fenced } = broker;
-      if (fenced || this.isShuttingDown(broker)) continue;
-      const session = this.#sessions.get(brokerId);
-      const offset = session?.epoch === epoch ? session.metadataOffset : -1;
-      lowest = Math.min(lowest, offset);
+      if (broker.fenced || this.isShuttingDown(broker)) continue;
+      lowest = Math.min(lowest, this.metadataOffset(broker));
     }
     return lowest;
   }

@@ -81,6 +81,17 @@ test("the client registers, lists and unregisters brokers and sends heartbeats",
     expect(registered.offset).toBeGreaterThanOrEqual(broker_epoch);
     const beat = { broker_epoch, current_metadata_offset: registered.offset ?? 0 };
     expect((await brokers.heartbeat(broker_id, beat)).value.is_fenced).toBe(false);
+    const { value: block } = await brokers.allocateProducerIds(broker_id, broker_epoch);
+    expect(block.first_producer_id).toBe((broker_id - 101) * 1000);
+    const place = { topic_id: crypto.randomUUID(), partition_id: 0 };
+    const change = { ...place, leader_epoch: 0, partition_epoch: 0, isr: [{ broker_id }] };
+    const changed = await brokers.changeIsrs(broker_id, { broker_epoch, partitions: [change] });
+    const partitions = [{ ...place, directory_id: registered.value.log_dirs[0]! }];
+    const assigned = await brokers.assignDirectories(broker_id, { broker_epoch, partitions });
+    expect([changed, assigned].map(({ value }) => value.data[0]?.error)).toEqual([
+      "UNKNOWN_TOPIC_ID",
+      "UNKNOWN_TOPIC_ID",
+    ]);
   }
   expect((await brokers.checkStop({ brokers: [102, 103] })).value.is_ok).toBe(true);
   expect((await brokers.countReplicas({ brokerId: 103 })).value.brokers).toMatchObject([

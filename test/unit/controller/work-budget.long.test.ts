@@ -70,6 +70,7 @@ const READS: Reads = {
   "replica-counts": { what: "replica-counts", brokerId: null, from: null },
   "absent-brokers": { what: "absent-brokers" },
   "stop-risks": { what: "stop-risks", brokerIds: [1, 2], absentIds: [], from: null },
+  "broker-session": { what: "broker-session", brokerId: 1, metadataOffset: -1 },
   heartbeats: { what: "heartbeats" },
   "marked-partitions": { what: "marked-partitions", mark: "leaderless", page },
   elections: { what: "elections", page },

@@ -14,6 +14,7 @@ export interface Example {
 
 const TOPIC = { topic_name: "orders" };
 const PARTITION = { ...TOPIC, partition_id: 0 };
+const REPLICA = { topic_id: "zdKvEI4lRsWZmUEvvq0fsQ", partition_id: 0 };
 const GROUP = { consumer_group_id: "g" };
 const CONSUMER = { ...GROUP, consumer_id: "c" };
 const CONFIG = { name: "retention.ms" };
@@ -84,6 +85,27 @@ const WRITTEN: readonly Example[] = [
     operationId: "sendHeartbeat",
     params: { broker_id: 103 },
     body: { broker_epoch: 1, current_metadata_offset: 1 },
+    status: 409,
+  },
+  {
+    operationId: "changeIsrs",
+    params: { broker_id: 103 },
+    body: {
+      broker_epoch: 1,
+      partitions: [{ ...REPLICA, leader_epoch: 0, partition_epoch: 0, isr: [{ broker_id: 103 }] }],
+    },
+    status: 409,
+  },
+  {
+    operationId: "assignDirectories",
+    params: { broker_id: 103 },
+    body: { broker_epoch: 1, partitions: [{ ...REPLICA, directory_id: REPLICA.topic_id }] },
+    status: 409,
+  },
+  {
+    operationId: "allocateProducerIds",
+    params: { broker_id: 103 },
+    body: { broker_epoch: 1 },
     status: 409,
   },
   { operationId: "unregisterBroker", params: { broker_id: 103 }, status: 202 },

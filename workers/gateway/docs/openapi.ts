@@ -5,6 +5,7 @@ import type * as v from "valibot";
 import type { ErrorStatus } from "../http/kafka-error.ts";
 import { isClusterScoped, type Route, type RouteResponse, TAGS } from "../routing/route.ts";
 import { ACCESS_TOKEN_SCHEMAS } from "../schemas/access-token-schemas.ts";
+import { BROKER_SCHEMAS } from "../schemas/broker-schemas.ts";
 import { CLUSTER_SCHEMAS } from "../schemas/cluster-schemas.ts";
 import { ERROR_SCHEMAS } from "../schemas/common-schemas.ts";
 import { CONFIG_SCHEMAS } from "../schemas/config-schemas.ts";
@@ -23,6 +24,7 @@ type JsonObject = Record<string, unknown>;
 const DEFINITIONS: Record<string, v.GenericSchema> = {
   ...ERROR_SCHEMAS,
   ...CLUSTER_SCHEMAS,
+  ...BROKER_SCHEMAS,
   ...RESTART_SCHEMAS,
   ...TOPIC_SCHEMAS,
   ...OPERATION_SCHEMAS,

@@ -160,8 +160,6 @@ function retryAfter(status: ErrorStatus): Readonly<Record<string, string>> {
 const DESCRIPTIONS: Partial<Record<ErrorName, string>> = {
   UNKNOWN_TOPIC_OR_PARTITION: "This server does not host this topic-partition.",
   BROKER_ID_NOT_REGISTERED: "No broker with this id is registered.",
-  STALE_BROKER_EPOCH:
-    "Stale broker epoch: the broker registered again or was unregistered. Use the broker_epoch of its latest registration.",
   CONTROLLER_ID_NOT_REGISTERED: "No controller with this id is registered.",
   NO_REASSIGNMENT_IN_PROGRESS: "No partition reassignment is in progress.",
   CLUSTER_AUTHORIZATION_FAILED: "Request is not authorized",
@@ -172,9 +170,9 @@ const DESCRIPTIONS: Partial<Record<ErrorName, string>> = {
   SECURITY_DISABLED:
     "No Authorizer is configured. Set authorizer.class.name and super.users on the controllers to enable ACLs.",
   DUPLICATE_BROKER_REGISTRATION:
-    "Another broker with this id is active, or is still being removed from its partitions.",
+    "Another broker with this id is active, or is still being removed from its partitions. If it has crashed, repeat the request until its session has expired (broker.session.timeout.ms, by default 9 s).",
   INVALID_REGISTRATION:
-    "Invalid registration: the feature metadata.version is missing, or a log directory is invalid.",
+    "Invalid registration: the feature metadata.version is missing, or log_dirs is empty, or has an id that is repeated, reserved or registered by another broker.",
   UNSUPPORTED_VERSION:
     "Unsupported version: the cluster uses a feature level that is outside the range in this request. GET features lists the levels in use.",
 };

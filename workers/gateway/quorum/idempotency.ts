@@ -4,7 +4,6 @@
  */
 
 import { type Uuid, uuidFromBytes } from "../../../src/base/uuid.ts";
-import type { WriteApi } from "../../../src/controller/api/api.ts";
 import {
   GATEWAY_RETENTION_MS,
   type Idempotency,
@@ -51,15 +50,6 @@ export function gatewayIdempotency(): Idempotency {
   const fingerprint = new Uint8Array(FINGERPRINT_BYTES);
   const key = `gateway:${newUuid()}`;
   return { key, fingerprint, retentionMs: GATEWAY_RETENTION_MS, isOnlyAttempt: true };
-}
-
-/**
- * A client's key as it is sent with a change. The response to a heartbeat is stored only briefly, so no limit on stored responses
- * applies: a refused heartbeat would get its broker fenced.
- */
-export function forApi(api: WriteApi, idempotency: Idempotency): Idempotency {
-  if (api !== "brokerHeartbeat") return idempotency;
-  return { ...idempotency, retentionMs: GATEWAY_RETENTION_MS };
 }
 
 /** A request as it is sent after an attempt without a reply, which may still be in progress. */

@@ -35,7 +35,7 @@ import { clusterParameter } from "../http/cluster-parameter.ts";
 import { notFound } from "../http/kafka-error.ts";
 import { askVoters, type ControllerDirectory } from "./controller-directory.ts";
 import { hasLog } from "./create-cluster.ts";
-import { forApi, gatewayIdempotency } from "./idempotency.ts";
+import { gatewayIdempotency } from "./idempotency.ts";
 import type { LeaderCache, LeaderClient } from "./leader-client.ts";
 import { NotFormattedError, replyError, replyOf } from "./reply-error.ts";
 import type { RequestState } from "./request-state.ts";
@@ -163,7 +163,7 @@ export class QuorumClient {
       api,
       body,
       ...about,
-      ...(idempotency === null ? {} : { idempotency: forApi(api, idempotency) }),
+      ...(idempotency === null ? {} : { idempotency }),
     };
     const reply = await this.#call(request, "written");
     this.request.isReplayed = this.request.idempotency !== null && reply.replayed === true;

@@ -7,13 +7,13 @@ import { APACHE_ADVICE } from "../../../src/state/operations/operation.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { brokerIds, goalOf } from "../routing/goals.ts";
-import { boolean, fields, int32, integer, listOf, oneOf, text } from "../routing/input.ts";
+import { boolean, fields, int32, integer, listOf, oneOf, text, uuid } from "../routing/input.ts";
 import { operationJson } from "../routing/operation-presentation.ts";
 import { consistencyQuery } from "../routing/parameters.ts";
 import { ALTER_CLUSTER, DESCRIBE_CLUSTER, type Route, route } from "../routing/route.ts";
 import type { Call } from "../routing/route-context.ts";
 import { GOALS, OPERATION_SCHEMAS } from "../schemas/operation-schemas.ts";
-import { BROKERS, uuid } from "./brokers.ts";
+import { BROKERS } from "./brokers.ts";
 import { withoutDuplicatePartitions } from "./reassignments.ts";
 
 const OPERATIONS = `${CLUSTER}/operations`;

@@ -3,6 +3,7 @@
 import * as v from "valibot";
 import { duplicateJsonKey, parseClientJson } from "../../../src/base/client-json.ts";
 import { SeededSet } from "../../../src/base/seeded-keys.ts";
+import { isUuid, uuidFromBytes } from "../../../src/base/uuid.ts";
 import { SIZE } from "../../../src/limits/limits.ts";
 import { badRequest, HttpError } from "../http/kafka-error.ts";
 
@@ -39,6 +40,22 @@ export function integer(min: number, max: number): v.GenericSchema<number> {
 export const int32 = integer(0, INT32_MAX);
 export const offset = integer(0, Number.MAX_SAFE_INTEGER);
 export const boolean = v.boolean("must be true or false");
+
+const HEX_UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
+
+/** A UUID in Kafka's form or in that of RFC 9562, which most libraries print. The output has Kafka's form. */
+export const uuid = v.pipe(
+  v.string("must be a string"),
+  v.check(
+    (given) => isUuid(given) || HEX_UUID.test(given),
+    "must be a UUID, either as 22 characters of base64url (zdKvEI4lRsWZmUEvvq0fsQ) or in hexadecimal (cdd2af10-8e25-46c5-9999-412fbead1fb1)",
+  ),
+  v.transform((given) => {
+    if (isUuid(given)) return given;
+    const pairs = given.match(/[^-]{2}/g) ?? [];
+    return uuidFromBytes(Uint8Array.from(pairs, (pair) => Number.parseInt(pair, 16)));
+  }),
+);
 
 /** An object with exactly these keys. */
 export function fields<const E extends v.ObjectEntries>(

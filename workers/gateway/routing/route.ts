@@ -205,7 +205,7 @@ export const TAGS = {
   Registry: "The clusters of a deployment on Cloudflare. Takes the token of the deployment.",
   Topics: "Topics, their partitions and replicas.",
   Configs: "Configs of topics, brokers, groups and client metrics.",
-  Brokers: "Broker registrations and heartbeats.",
+  Brokers: "Brokers, and the requests that they send: registrations, heartbeats, ISR changes.",
   Partitions: "Partition reassignments and leader elections.",
   Operations:
     "Plans and operations that move many replicas: decommission, rebalance, replication factor.",

@@ -96,6 +96,14 @@ const KafkaBroker = item("KafkaBroker", {
       ),
     ),
   ),
+  metadata_offset: v.optional(
+    v.pipe(
+      v.nullable(count),
+      v.description(
+        "Only with include_heartbeat_age. The offset that the last heartbeat has reported; null if there was none since the broker was unfenced or the controller elected.",
+      ),
+    ),
+  ),
   log_dirs: v.array(v.string()),
   configs: related,
   partition_replicas: related,
@@ -201,18 +209,7 @@ export const CLUSTER_SCHEMAS = {
   }),
   KafkaBroker,
   KafkaBrokerList: list("KafkaBrokerList", KafkaBroker),
-  KafkaBrokerRegistration: item("KafkaBrokerRegistration", {
-    broker_id: int,
-    broker_epoch: count,
-    incarnation_id: v.string(),
-    log_dirs: v.array(v.string()),
-  }),
   KafkaBrokerUnregistration: v.strictObject({ cluster_id: v.string(), broker_id: int }),
-  KafkaBrokerHeartbeat: item("KafkaBrokerHeartbeat", {
-    is_caught_up: v.boolean(),
-    is_fenced: v.boolean(),
-    should_shut_down: v.boolean(),
-  }),
   KafkaController,
   KafkaControllerList: list("KafkaControllerList", KafkaController),
   KafkaFeature,

@@ -30,9 +30,15 @@ export const BROKER_HANDLERS = {
     return endsHold ? afterEndingHold(scope, nowMs, register) : register();
   }),
   // The session is renewed from now, not from the arrival: a broker sends no further heartbeat while this one waits.
-  brokerHeartbeat: mutation((view, request, { nowMs }, scope) =>
-    scope.sessions.apply(decideBrokerHeartbeat(request, view, departureContext(scope, nowMs))),
-  ),
+  brokerHeartbeat: mutation((view, request, { nowMs, responder }, scope) => {
+    const context = departureContext(scope, nowMs);
+    const decision = scope.sessions.apply(decideBrokerHeartbeat(request, view, context));
+    // A broker on HTTP has no connection whose end would show that its process is gone.
+    const isLastOverHttp = decision.response.shouldShutDown && responder.reply !== undefined;
+    const broker = isLastOverHttp ? view.broker(request.brokerId) : null;
+    if (broker !== null) scope.sessions.onGone(broker);
+    return decision;
+  }),
   unregisterBroker: mutation((_view, request, _context, scope) =>
     inParts(
       scope,

@@ -38,8 +38,11 @@ function bodyOf(api: WriteApi): unknown {
 
 const ALICE = { requestId: "request-1", principal: "User:alice", host: "10.0.0.1" };
 
-/** Changes that require a permission. */
-type Denied = Exclude<WriteApi, "brokerHeartbeat">;
+/** All changes but the routine requests of brokers. */
+type Denied = Exclude<
+  WriteApi,
+  "brokerHeartbeat" | "alterPartition" | "allocateProducerIds" | "assignReplicasToDirs"
+>;
 
 /** The resources of each request in the audit log. */
 const RESOURCES: { readonly [N in Denied]: readonly string[] } = {

@@ -160,7 +160,7 @@ test("the authorization matrix covers every route", () => {
   expect(examples.toSorted()).toEqual(operations.toSorted());
 });
 
-/** Requests that change no metadata of a running cluster, and heartbeats, which are too frequent for the audit log. */
+/** Requests that change no metadata of a running cluster, and routine requests of brokers, which are too frequent for the audit log. */
 const NOT_AUDITED = new Set([
   "createCluster",
   "createSnapshot",
@@ -170,6 +170,9 @@ const NOT_AUDITED = new Set([
   "produceRecord",
   "produceRecords",
   "sendHeartbeat",
+  "changeIsrs",
+  "assignDirectories",
+  "allocateProducerIds",
 ]);
 
 test.each(EXAMPLES)("$operationId", async (example) => {

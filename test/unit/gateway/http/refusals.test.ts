@@ -184,7 +184,7 @@ test.each([
   ],
   ["/brokers", { broker_id: 1, listeners: [] }, "must have at least one listener."],
   ["/brokers", { broker_id: -1, listeners: [] }, "must be an integer from 0 to 2147483647."],
-  ["/brokers", { broker_id: 1, incarnation_id: "x" }, "must be a Kafka UUID."],
+  ["/brokers", { broker_id: 1, incarnation_id: "x" }, "must be a UUID, either as 22 characters"],
   [
     "/brokers/1/heartbeats",
     { broker_epoch: "1" },

@@ -266,7 +266,10 @@ test("routes for changes support Idempotency-Key or give a reason", () => {
     ({ method, takesIdempotencyKey: takesKey }) => method !== "GET" && !takesKey,
   );
   expect(refusing.map(({ operationId }) => operationId).toSorted()).toEqual([
+    "allocateProducerIds",
+    "assignDirectories",
     "cancelOperation",
+    "changeIsrs",
     "createAccessToken",
     "createCluster",
     "createSnapshot",
@@ -282,6 +285,7 @@ test("routes for changes support Idempotency-Key or give a reason", () => {
     "resumeOperation",
     "revokeAccessToken",
     "rotateAccessToken",
+    "sendHeartbeat",
     "startOperation",
     "startVerification",
     "throttleOperation",

@@ -107,18 +107,3 @@ test("a delayed attempt of the gateway keeps the value that another client set a
   expect(late).toMatchObject({ kind: "written", replayed: true });
   expect(await retentionMs()).toBe("5");
 });
-
-test("heartbeats with keys succeed beyond the limit on stored responses", async () => {
-  const properties = { ...WITH_AUTHORIZER, "quorate.idempotency.max.answers": "4" };
-  gateway = LiveGateway.formatted(53, { properties });
-  const listeners = [{ name: "PLAINTEXT", host: "localhost", port: 9092 }];
-  const { broker_epoch } = (await gateway.ask("POST", "/brokers", { broker_id: 7, listeners }))
-    .body;
-  const statuses: number[] = [];
-  for (const key of "abcdef") {
-    const beat = { broker_epoch, current_metadata_offset: broker_epoch };
-    const headers = { "Idempotency-Key": key };
-    statuses.push((await gateway.ask("POST", "/brokers/7/heartbeats", beat, headers)).status);
-  }
-  expect(statuses).toEqual(Array(6).fill(200));
-});

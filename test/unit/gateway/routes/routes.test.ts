@@ -80,6 +80,7 @@ test("a broker is registered, unfenced, described, fenced and unregistered", asy
     is_caught_up: true,
     is_fenced: false,
     should_shut_down: false,
+    waiting_for: null,
   });
   const broker = await gateway.get("/brokers/101");
   expect(broker.body).toEqual({

@@ -1,0 +1,308 @@
+/** Routes with which a broker on HTTP registers and keeps its session: BrokerRegistration and BrokerHeartbeat (KIP-631). */
+
+import * as v from "valibot";
+import { ErrorCode } from "../../../src/base/error-code.ts";
+import { type Uuid, uuidFromBytes } from "../../../src/base/uuid.ts";
+import type { RequestInit } from "../../../src/protocol/apis.ts";
+import type { HeartbeatWait } from "../../../src/state/brokers/heartbeat-wait.ts";
+import { badRequest, kafkaError, requireNoError } from "../http/kafka-error.ts";
+import type { QuorumClient } from "../quorum/quorum-client.ts";
+import {
+  areDistinct,
+  boolean,
+  fields,
+  int32,
+  integer,
+  listOf,
+  offset,
+  text,
+  uuid,
+} from "../routing/input.ts";
+import { brokerId } from "../routing/parameters.ts";
+import { SECURITY_PROTOCOLS } from "../routing/presentation.ts";
+import { CLUSTER_ACTION, type Route, route } from "../routing/route.ts";
+import { BROKER_SCHEMAS } from "../schemas/broker-schemas.ts";
+import { BROKER, BROKERS } from "./brokers.ts";
+
+const name = v.pipe(text(249), v.minLength(1, "must not be empty"));
+const level = integer(0, 32767);
+const directories = (description: string) =>
+  v.optional(v.pipe(listOf(uuid, 1000), v.description(description)));
+
+export const brokerEpoch = v.pipe(
+  offset,
+  v.description("The broker_epoch from the registration of this process."),
+);
+
+/** The registration of a broker; null without one. Throws 403 unless the caller has the permission of brokers. */
+export async function registrationOf(quorumClient: QuorumClient, id: number) {
+  return (await quorumClient.read({ what: "broker-session", brokerId: id, metadataOffset: -1 }))
+    .broker;
+}
+
+/** Throws the error of a broker's request as a whole. For a stale epoch, the message says what is registered. */
+export async function requireAccepted(
+  quorumClient: QuorumClient,
+  id: number,
+  errorCode: number,
+): Promise<void> {
+  if (errorCode !== ErrorCode.STALE_BROKER_EPOCH) return requireNoError(errorCode, null);
+  const broker = await registrationOf(quorumClient, id);
+  throw kafkaError(
+    "STALE_BROKER_EPOCH",
+    broker === null
+      ? `Broker ${id} is not registered. Register it with POST brokers, and use the broker_epoch of the response.`
+      : `Stale broker epoch: broker ${id} is registered with the epoch ${broker.epoch}. If another process has registered with this id, or is doing so, stop this one.`,
+  );
+}
+
+const registration = fields({
+  broker_id: v.pipe(int32, v.description("The node id of the broker. No controller may have it.")),
+  incarnation_id: v.optional(
+    v.pipe(
+      uuid,
+      v.description("A UUID, new for each start of the broker. Default: a random UUID."),
+    ),
+  ),
+  listeners: v.pipe(
+    v.array(
+      fields({
+        name,
+        host: v.pipe(text(255), v.minLength(1, "must not be empty")),
+        port: integer(1, 65535),
+        security_protocol: v.optional(
+          v.picklist(SECURITY_PROTOCOLS, `must be one of ${SECURITY_PROTOCOLS.join(", ")}`),
+          "PLAINTEXT",
+        ),
+      }),
+      "must be an array",
+    ),
+    v.minLength(1, "must have at least one listener"),
+    v.maxLength(100, "must have at most 100 listeners"),
+    v.check(
+      (items) => areDistinct(items, (item) => item.name),
+      "must not have duplicate listener names",
+    ),
+    v.description("The addresses at which clients and other brokers reach this broker."),
+  ),
+  rack: v.optional(
+    v.pipe(
+      v.nullable(text(249)),
+      v.description("The failure domain, across which replicas are spread."),
+    ),
+    null,
+  ),
+  log_dirs: directories(
+    "A UUID for each disk, stored with its data, so that the controller notices a wiped disk. Default: the directories that this broker id already has, so the broker keeps its replicas.",
+  ),
+  previous_broker_epoch: v.optional(
+    v.pipe(
+      v.nullable(offset),
+      v.description(
+        "Reports a clean shutdown (KIP-966): the epoch of the previous process, only if that process has flushed all its data.",
+      ),
+    ),
+    null,
+  ),
+  features: v.optional(
+    v.pipe(
+      v.array(fields({ name, min_version: level, max_version: level }), "must be an array"),
+      v.maxLength(100, "must have at most 100 features"),
+      v.check(
+        (items) => areDistinct(items, (item) => item.name),
+        "must not have duplicate feature names",
+      ),
+      v.description("The supported features. Default: the finalized features of the cluster."),
+    ),
+  ),
+});
+
+type Features = NonNullable<RequestInit<"brokerRegistration">["features"]>;
+
+/**
+ * The features of a broker that registers without any: the current levels of the cluster. They are read as the gateway,
+ * because registering does not require the permission to describe them.
+ */
+async function featuresOfCluster(quorumClient: QuorumClient): Promise<Features> {
+  const { features } = await quorumClient.readAsGateway({ what: "cluster" });
+  return Object.entries(features).map(([feature, finalized]) => ({
+    name: feature,
+    minSupportedVersion: feature === "metadata.version" ? finalized : 0,
+    maxSupportedVersion: finalized,
+  }));
+}
+
+/** The directory of a broker that names none. It depends only on the id, so that it also outlasts an unregistration. */
+function defaultDirectory(id: number): Uuid {
+  const bytes = new TextEncoder().encode("http-broker-....");
+  new DataView(bytes.buffer).setInt32(12, id);
+  return uuidFromBytes(bytes);
+}
+
+async function currentDirectories(quorumClient: QuorumClient, id: number): Promise<Uuid[]> {
+  // As the gateway, so that a caller without permission is refused by the registration, which is audited.
+  const { broker } = await quorumClient.readAsGateway({ what: "broker", brokerId: id });
+  const logDirs = broker?.logDirs ?? [];
+  return logDirs.length > 0 ? [...logDirs] : [defaultDirectory(id)];
+}
+
+const register = route({
+  method: "POST",
+  path: BROKERS,
+  operationId: "registerBroker",
+  client: "brokers.register",
+  tag: "Brokers",
+  summary: "Register a broker",
+  description:
+    "The broker is fenced until its heartbeats report that it has read the log up to its registration. Registering the same incarnation again returns the same broker epoch. After a crash, the registration is refused with 40904 until the session of the previous process has expired.",
+  body: registration,
+  responses: {
+    201: {
+      description: "Registered.",
+      schema: BROKER_SCHEMAS.KafkaBrokerRegistration,
+      headers: { Location: "The broker." },
+    },
+  },
+  errors: [409],
+  permission: CLUSTER_ACTION,
+  async handle(call) {
+    const { body, clusterId, links } = call;
+    // A broker refuses such an id in its own properties. The controller does not check it, because a combined node has both roles.
+    if (call.quorumClient.directory.ids().includes(body.broker_id)) {
+      throw badRequest(
+        `Field "broker_id" is ${body.broker_id}, the node id of a controller. Each broker needs an id that no controller has.`,
+      );
+    }
+    const incarnationId: Uuid = body.incarnation_id ?? (await call.newUuid("incarnation"));
+    const logDirs: Uuid[] =
+      body.log_dirs ?? (await currentDirectories(call.quorumClient, body.broker_id));
+    const features =
+      body.features?.map((feature) => ({
+        name: feature.name,
+        minSupportedVersion: feature.min_version,
+        maxSupportedVersion: feature.max_version,
+      })) ?? (await featuresOfCluster(call.quorumClient));
+    const request: RequestInit<"brokerRegistration"> = {
+      brokerId: body.broker_id,
+      clusterId,
+      incarnationId,
+      listeners: body.listeners.map((listener) => ({
+        name: listener.name,
+        host: listener.host,
+        port: listener.port,
+        securityProtocol: SECURITY_PROTOCOLS.indexOf(listener.security_protocol),
+      })),
+      features,
+      rack: body.rack,
+      logDirs,
+      previousBrokerEpoch: BigInt(body.previous_broker_epoch ?? -1),
+    };
+    // Registering the same incarnation again returns the same epoch.
+    const options = { idempotent: true };
+    const response = await call.quorumClient.write("brokerRegistration", request, options);
+    requireNoError(response.errorCode, null);
+    const registered = {
+      ...links.item("KafkaBrokerRegistration", [["brokers", body.broker_id]]),
+      broker_id: body.broker_id,
+      broker_epoch: Number(response.brokerEpoch),
+      incarnation_id: incarnationId,
+      log_dirs: logDirs,
+    };
+    return call.created(registered, links.url([["brokers", body.broker_id]]));
+  },
+});
+
+function waitJson(id: number, wait: HeartbeatWait, wantsFence: boolean) {
+  if (wait.reason === "metadata") {
+    const { reason, brokerIds } = wait;
+    const message = brokerIds.includes(id)
+      ? `Broker ${id} stays fenced until it reports a current_metadata_offset of at least ${wait.offset}.`
+      : `The shutdown waits until these brokers report a current_metadata_offset of at least ${wait.offset}, or are fenced: ${brokerIds.join(", ")}.`;
+    return { reason, offset: wait.offset, broker_ids: brokerIds, message };
+  }
+  const next = wantsFence ? "a heartbeat without want_fence" : "its next heartbeat";
+  const message =
+    wait.reason === "partitions"
+      ? `The controller is still removing broker ${id} from its partitions. Continue the heartbeats.`
+      : `Broker ${id} only waits for ${next}.`;
+  return { reason: wait.reason, offset: null, broker_ids: [], message };
+}
+
+const heartbeat = route({
+  method: "POST",
+  path: `${BROKER}/heartbeats`,
+  operationId: "sendHeartbeat",
+  client: "brokers.heartbeat",
+  tag: "Brokers",
+  summary: "Send a broker heartbeat",
+  description:
+    "Send one every two seconds. A broker without a heartbeat for broker.session.timeout.ms (default: 9000) is fenced.",
+  params: { broker_id: brokerId },
+  body: fields({
+    broker_epoch: brokerEpoch,
+    current_metadata_offset: v.pipe(
+      integer(-1, Number.MAX_SAFE_INTEGER),
+      v.description(
+        "The last offset of the metadata that the broker has applied. Its own unfencing and the controlled shutdowns of other brokers wait for it.",
+      ),
+    ),
+    want_fence: v.optional(
+      v.pipe(
+        boolean,
+        v.description(
+          "Asks to be fenced, or to stay so. With want_shut_down, the shutdown does not wait for other brokers.",
+        ),
+      ),
+      false,
+    ),
+    want_shut_down: v.optional(
+      v.pipe(
+        boolean,
+        v.description("Asks for a controlled shutdown. Repeat it until should_shut_down is true."),
+      ),
+      false,
+    ),
+    offline_log_dirs: directories(
+      "The registered directories that have failed (KIP-858). Their replicas go offline.",
+    ),
+    cordoned_log_dirs: directories(
+      "The directories that get no new replicas (KIP-1066). Default: unchanged.",
+    ),
+  }),
+  responses: {
+    200: { description: "The state of the broker.", schema: BROKER_SCHEMAS.KafkaBrokerHeartbeat },
+  },
+  errors: [409],
+  permission: CLUSTER_ACTION,
+  noIdempotencyReason: "a heartbeat is safe to repeat.",
+  async handle(call) {
+    const { body, quorumClient } = call;
+    const id = call.params.broker_id;
+    const metadataOffset = body.current_metadata_offset;
+    const request: RequestInit<"brokerHeartbeat"> = {
+      brokerId: id,
+      brokerEpoch: BigInt(body.broker_epoch),
+      currentMetadataOffset: BigInt(metadataOffset),
+      wantFence: body.want_fence,
+      wantShutDown: body.want_shut_down,
+      offlineLogDirs: body.offline_log_dirs ?? [],
+      cordonedLogDirs: body.cordoned_log_dirs ?? null,
+    };
+    const response = await quorumClient.write("brokerHeartbeat", request, { idempotent: true });
+    await requireAccepted(quorumClient, id, response.errorCode);
+    const { isFenced, shouldShutDown } = response;
+    const isWaiting = !shouldShutDown && (isFenced || body.want_fence || body.want_shut_down);
+    const { wait = null } = isWaiting
+      ? await quorumClient.read({ what: "broker-session", brokerId: id, metadataOffset })
+      : {};
+    return call.ok({
+      ...call.links.item("KafkaBrokerHeartbeat", [["brokers", id]]),
+      is_caught_up: response.isCaughtUp,
+      is_fenced: isFenced,
+      should_shut_down: shouldShutDown,
+      waiting_for: wait && waitJson(id, wait, isFenced && body.want_fence),
+    });
+  },
+});
+
+export const brokerSessionRoutes: readonly Route[] = [register, heartbeat];
