@@ -38,6 +38,8 @@ export const QUICK_TESTS = [
   "test/sim/mutant/every-mutant.test.ts",
   // The README under Miniflare, with a failover.
   "test/process/readme/requests.test.ts",
+  // Three brokers of examples/broker under Miniflare, with a crash.
+  "test/process/client/example.test.ts",
 ];
 
 /** The tests of test/bench are beside their code. Their names say which layer they belong to. */

@@ -1,0 +1,301 @@
+/** The life of one broker process: registration, heartbeats, roles, ISR changes and shutdown (docs/getting-started/write-a-broker.md). */
+
+import type { BrokersArea } from "../areas/brokers.ts";
+import type { ClusterArea } from "../areas/cluster.ts";
+import type { LogArea } from "../areas/log.ts";
+import type { KafkaBrokerHeartbeat, RegisterBrokerRequest } from "../generated/types.ts";
+import { sleep } from "../http/backoff.ts";
+import { QuorateError } from "../http/quorate-error.ts";
+import { type CacheChange, MetadataCache } from "../metadata-cache.ts";
+import { type Replica, type ReplicaListener, Replicas } from "./replicas.ts";
+import { RequestLoop } from "./request-loop.ts";
+import { type IdentityStore, loadIdentity, type StoredIdentity } from "./stored-identity.ts";
+
+export type { IdentityStore, Replica };
+
+export interface BrokerSessionOptions extends ReplicaListener {
+  readonly brokerId: number;
+  readonly listeners: RegisterBrokerRequest["listeners"];
+  readonly rack?: string | undefined;
+  readonly store: IdentityStore;
+  /** Gets the errors after which the session tries again. Default: `console.warn`. */
+  readonly onError?: ((error: unknown) => void) | undefined;
+  /** Keep it below a third of broker.session.timeout.ms. Default: 2 s. */
+  readonly heartbeatIntervalMs?: number | undefined;
+  /** How long the registration and the controlled shutdown may each take. Default: 60 s. */
+  readonly timeoutMs?: number | undefined;
+}
+
+type Client = { readonly brokers: BrokersArea; readonly cluster: ClusterArea; readonly log: LogArea };
+
+const STALE_BROKER_EPOCH = 40903;
+const DUPLICATE_REGISTRATION = 40904;
+const MAX_PARTITIONS_PER_REQUEST = 250;
+/** The pause while the session waits for the controller: for a registration, a shutdown, or after a refusal. */
+const POLL_MS = 200;
+const IDLE_MS = 60_000;
+const SHUT_DOWN = new Error("The broker session is shut down.");
+
+export class BrokerSession {
+  /** All brokers, and the topics and partitions of this one. */
+  readonly cache: MetadataCache;
+  readonly #client: Client;
+  readonly #options: BrokerSessionOptions;
+  /** Its reason is `SHUT_DOWN`, or the error that has ended the session. */
+  readonly #ended = new AbortController();
+  readonly #heartbeats = new RequestLoop();
+  readonly #changes = new RequestLoop();
+  readonly #heartbeatListeners = new Set<(state: KafkaBrokerHeartbeat) => void>();
+  #identity: StoredIdentity | null = null;
+  #replicas: Replicas | null = null;
+  #brokerEpoch = -1;
+  #starting: Promise<void> | null = null;
+  #stopping: Promise<void> | null = null;
+
+  constructor(client: Client, options: BrokerSessionOptions) {
+    this.#client = client;
+    this.#options = options;
+    this.cache = new MetadataCache(client, { brokerId: options.brokerId });
+  }
+
+  /** Identifies this process. A follower sends it with each fetch. -1 before the registration. */
+  get brokerEpoch(): number {
+    return this.#brokerEpoch;
+  }
+
+  /**
+   * Registers, reports the replicas, and resolves when the broker is unfenced. After a crash it first waits for the end of the
+   * previous session. Rejects if the data belongs to another broker, or if the registration is refused or times out.
+   */
+  start(): Promise<void> {
+    this.#starting ??= this.#start().catch((error: unknown) => {
+      this.#end(error);
+      throw error;
+    });
+    return this.#starting;
+  }
+
+  /**
+   * Resolves when `shutDown` has finished. Rejects when the session is lost: another process has registered with this id, the
+   * broker was unregistered, its token is refused, or a listener has thrown. The program should then exit.
+   */
+  async ended(): Promise<void> {
+    const { signal } = this.#ended;
+    while (!signal.aborted) await sleep(IDLE_MS, signal);
+    if (signal.reason !== SHUT_DOWN) throw signal.reason;
+    await this.#stopping;
+  }
+
+  replicas(): Replica[] {
+    return this.#replicas?.list() ?? [];
+  }
+
+  /** The `min.insync.replicas` of the topic or the cluster, by default 1. As in Kafka, it is at most the number of replicas. */
+  minIsr({ topicName, replicaIds }: Replica): number {
+    const configs = [...this.cache.configs("topic", topicName), ...this.cache.configs("broker", "")];
+    const config = configs.find(({ name }) => name === "min.insync.replicas");
+    return Math.min(Number(config?.value ?? 1), replicaIds.length);
+  }
+
+  /**
+   * Proposes to add a follower that has every acknowledged message. `brokerEpoch` comes from its fetch. The follower is in
+   * `requiredIds` at once, and in `isr` when the controller has agreed. Returns false if there is nothing to propose now.
+   */
+  expandIsr(replica: Replica, brokerId: number, brokerEpoch: number): boolean {
+    const broker = this.cache.broker(brokerId);
+    const isActive = broker !== null && !broker.is_fenced && !broker.is_in_controlled_shutdown;
+    if (!isActive || broker.broker_epoch !== brokerEpoch) return false;
+    return this.#propose(replica, ({ isr, replica_ids: replicaIds }) =>
+      isr.includes(brokerId) || !replicaIds.includes(brokerId)
+        ? null
+        : [...membersOf(isr), { broker_id: brokerId, broker_epoch: brokerEpoch }],
+    );
+  }
+
+  /** Proposes to remove slow followers. They stay in `requiredIds` until the controller has agreed. Returns as `expandIsr`. */
+  shrinkIsr(replica: Replica, brokerIds: readonly number[]): boolean {
+    return this.#propose(replica, ({ isr }) => {
+      const kept = isr.filter((id) => id === this.#options.brokerId || !brokerIds.includes(id));
+      return kept.length === isr.length ? null : membersOf(kept);
+    });
+  }
+
+  /**
+   * Lets the controller move the leaderships, reports each replica without a leader, and calls `flush`. Only if that succeeds,
+   * the next start reports a clean shutdown. If the controller does not agree within `timeoutMs`, the other steps follow anyway.
+   */
+  shutDown(flush: () => void | Promise<void>): Promise<void> {
+    this.#stopping ??= this.#shutDown(flush);
+    return this.#stopping;
+  }
+
+  async #start(): Promise<void> {
+    const { signal } = this.#ended;
+    const { brokerId, store } = this.#options;
+    const clusterId = await this.#client.cluster.id({ signal });
+    this.#identity = await loadIdentity(store, { clusterId, brokerId });
+    const { broker_epoch: epoch, log_dirs: directories } = await this.#register(this.#identity);
+    this.#brokerEpoch = epoch;
+    const onError = (error: unknown) => this.#onError(error);
+    this.cache.onError(onError);
+    await this.cache.start();
+    // Older metadata can still name the previous process as a leader.
+    await this.cache.waitFor(epoch);
+    const replicas = new Replicas(brokerId, directories[0] ?? "", this.#options);
+    this.#replicas = replicas;
+    for (const partition of this.cache.partitions()) replicas.update(null, partition);
+    this.cache.onChange((change) => this.#onChange(replicas, change));
+    void this.#changes.run(signal, () => this.#sendChanges(replicas), onError);
+    void this.#heartbeats.run(signal, () => this.#sendHeartbeat(), onError);
+    await this.#heartbeatWith((state) => !state.is_fenced, Number.POSITIVE_INFINITY);
+    signal.throwIfAborted();
+  }
+
+  async #register({ brokerId, directoryId, cleanEpoch }: StoredIdentity) {
+    const { signal } = this.#ended;
+    const { listeners, rack = null } = this.#options;
+    const request = {
+      broker_id: brokerId,
+      incarnation_id: crypto.randomUUID(),
+      listeners,
+      rack,
+      log_dirs: [directoryId],
+      previous_broker_epoch: cleanEpoch,
+    };
+    const deadlineMs = performance.now() + this.#timeoutMs;
+    for (let tries = 1; ; tries += 1) {
+      try {
+        return (await this.#client.brokers.register(request, { signal })).value;
+      } catch (error) {
+        if (!isTemporary(error) || performance.now() >= deadlineMs) throw error;
+        if (tries === 1) this.#warn(error);
+        await sleep(5 * POLL_MS, signal);
+      }
+    }
+  }
+
+  #onChange(replicas: Replicas, { changes }: CacheChange): void {
+    try {
+      for (const { before, after } of changes) {
+        if ((after ?? before)?.type !== "PARTITION") continue;
+        replicas.update(before?.type === "PARTITION" ? before : null, after?.type === "PARTITION" ? after : null);
+      }
+    } catch (error) {
+      // The program has missed a role, and must not continue with the old one.
+      this.#end(error);
+    }
+    if (replicas.unassigned.size > 0) this.#changes.wake();
+    // A controlled shutdown waits until all brokers have reported the new leaders.
+    const isAwaited = this.cache.brokers().some((one) => one.is_in_controlled_shutdown && !one.is_fenced);
+    if (isAwaited) this.#heartbeats.wake();
+  }
+
+  async #sendHeartbeat(): Promise<number> {
+    const { brokerId, heartbeatIntervalMs = 2000 } = this.#options;
+    const request = {
+      broker_epoch: this.#brokerEpoch,
+      current_metadata_offset: this.cache.offset,
+      want_shut_down: this.#stopping !== null,
+    };
+    // A lost request must leave time for another one within the session.
+    const options = { signal: this.#ended.signal, timeoutMs: Math.max(heartbeatIntervalMs, 3000) };
+    const { value: state } = await this.#client.brokers.heartbeat(brokerId, request, options);
+    for (const listener of this.#heartbeatListeners) listener(state);
+    return state.waiting_for === null ? heartbeatIntervalMs : POLL_MS;
+  }
+
+  /** Sends one request with ISR changes and one with directory assignments, as far as there are any. */
+  async #sendChanges(replicas: Replicas): Promise<number> {
+    const { brokers } = this.#client;
+    const { brokerId } = this.#options;
+    const options = { signal: this.#ended.signal };
+    const broker_epoch = this.#brokerEpoch;
+    const proposals = firstOf(replicas.unanswered);
+    if (proposals.length > 0) {
+      const request = { broker_epoch, partitions: proposals };
+      const { data } = (await brokers.changeIsrs(brokerId, request, options)).value;
+      for (const [i, result] of data.entries()) replicas.onResult(proposals[i] as never, result);
+      if (data.some(({ error }) => error !== null)) await sleep(POLL_MS, options.signal);
+    }
+    // The registration has no directory if the metadata.version is too old for them.
+    const [directory_id] = this.cache.broker(brokerId)?.log_dirs ?? [];
+    if (directory_id === undefined) replicas.unassigned.clear();
+    const unassigned = firstOf(replicas.unassigned);
+    if (directory_id !== undefined && unassigned.length > 0) {
+      const partitions = unassigned.map(([, { topic_id, partition_id }]) => ({ topic_id, partition_id, directory_id }));
+      await brokers.assignDirectories(brokerId, { broker_epoch, partitions }, options);
+      for (const [key, place] of unassigned)
+        if (replicas.unassigned.get(key) === place) replicas.unassigned.delete(key);
+    }
+    return replicas.unanswered.size + replicas.unassigned.size > 0 ? 0 : IDLE_MS;
+  }
+
+  async #shutDown(flush: () => void | Promise<void>): Promise<void> {
+    if (this.#replicas !== null) {
+      this.#heartbeats.wake();
+      const isAgreed = await this.#heartbeatWith((state) => state.should_shut_down, this.#timeoutMs);
+      const message = `The controlled shutdown has not finished within ${this.#timeoutMs} ms.`;
+      if (!isAgreed && !this.#ended.signal.aborted) this.#warn(new Error(message));
+    }
+    this.#end(SHUT_DOWN);
+    await flush();
+    if (this.#identity === null || this.#brokerEpoch < 0) return;
+    await this.#options.store.write(JSON.stringify({ ...this.#identity, cleanEpoch: this.#brokerEpoch }));
+  }
+
+  /** Waits for the response to a heartbeat. Returns false if the time passes or the session ends before. */
+  async #heartbeatWith(test: (state: KafkaBrokerHeartbeat) => boolean, timeoutMs: number) {
+    const found = new AbortController();
+    const listener = (state: KafkaBrokerHeartbeat) => test(state) && found.abort();
+    this.#heartbeatListeners.add(listener);
+    const signal = AbortSignal.any([found.signal, this.#ended.signal]);
+    await sleep(Math.min(timeoutMs, 2 ** 31 - 1), signal);
+    this.#heartbeatListeners.delete(listener);
+    return found.signal.aborted;
+  }
+
+  #propose(...args: Parameters<Replicas["propose"]>): boolean {
+    const isProposed = this.#replicas?.propose(...args) ?? false;
+    if (isProposed) this.#changes.wake();
+    return isProposed;
+  }
+
+  #onError(error: unknown): void {
+    if (isFinal(error)) this.#end(error);
+    else this.#warn(error);
+  }
+
+  #warn(error: unknown): void {
+    (this.#options.onError ?? console.warn)(error);
+  }
+
+  #end(reason: unknown): void {
+    this.#ended.abort(reason);
+    void this.cache.close();
+    this.#replicas?.end();
+  }
+
+  get #timeoutMs(): number {
+    return this.#options.timeoutMs ?? 60_000;
+  }
+}
+
+const membersOf = (ids: readonly number[]) => ids.map((id) => ({ broker_id: id }));
+
+function firstOf<T>(items: Iterable<T>): T[] {
+  const first: T[] = [];
+  for (const item of items) if (first.push(item) === MAX_PARTITIONS_PER_REQUEST) break;
+  return first;
+}
+
+function isTemporary(error: unknown): boolean {
+  if (!(error instanceof QuorateError)) return false;
+  const { status, errorCode } = error;
+  return errorCode === DUPLICATE_REGISTRATION || status === null || status === 429 || status >= 500;
+}
+
+/** An error that is not from a request comes from a listener of the program. */
+function isFinal(error: unknown): boolean {
+  if (!(error instanceof QuorateError)) return true;
+  return error.errorCode === STALE_BROKER_EPOCH || error.status === 401 || error.status === 403;
+}

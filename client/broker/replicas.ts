@@ -1,0 +1,157 @@
+/** The replicas of one broker, and the requests about them that the controller has not decided yet. It sends nothing. */
+
+import type { ChangeIsrsRequest, KafkaIsrChangeResultList } from "../generated/types.ts";
+import type { ItemOf } from "../metadata-cache.ts";
+
+/** A partition with a replica on this broker. */
+export interface Replica {
+  readonly topicId: string;
+  readonly topicName: string;
+  readonly partitionId: number;
+  readonly isLeader: boolean;
+  /** -1 without a leader, and after the session has ended. */
+  readonly leaderId: number;
+  /** Increases with each election. Store it with each message, and send it with each fetch. */
+  readonly leaderEpoch: number;
+  readonly replicaIds: readonly number[];
+  readonly isr: readonly number[];
+  /**
+   * The brokers that the controller may elect: the ISR, a follower that is just joining it, and the eligible leader replicas
+   * (KIP-966). The leader may acknowledge a message only when all of them have it.
+   */
+  readonly requiredIds: readonly number[];
+}
+
+export interface ReplicaListener {
+  /** Called synchronously for a new replica, and whenever one of its fields may have changed. */
+  onReplica(replica: Replica): void;
+  /** The topic was deleted, or the replica has moved to another broker. Its data can be deleted. */
+  onRemoved(replica: Replica): void;
+}
+
+type Partition = ItemOf<"PARTITION">;
+type IsrChange = ChangeIsrsRequest["partitions"][number];
+type Place = Pick<Partition, "topic_id" | "partition_id">;
+
+interface Entry {
+  readonly partition: Partition;
+  /** Stays until the partition changes: a proposal whose response was lost may still be accepted. */
+  proposal: IsrChange | null;
+}
+
+/** Kafka's directory ids for a replica that is not assigned yet, and for metadata without directories. */
+const UNKNOWN_DIRS: readonly unknown[] = ["AAAAAAAAAAAAAAAAAAAAAQ", "AAAAAAAAAAAAAAAAAAAAAA"];
+/** After these errors the partition has changed, possibly by the proposal itself. */
+const SUPERSEDED: readonly unknown[] = [
+  "FENCED_LEADER_EPOCH",
+  "INVALID_UPDATE_VERSION",
+  "NEW_LEADER_ELECTED",
+];
+
+const keyOf = (place: Place) => `${place.topic_id} ${place.partition_id}`;
+
+export class Replicas {
+  readonly #brokerId: number;
+  readonly #directoryId: string;
+  readonly #listener: ReplicaListener;
+  readonly #entries = new Map<string, Entry>();
+  /** The proposals that have no response yet. */
+  readonly unanswered = new Set<IsrChange>();
+  /** The partitions whose metadata names another directory, by key. */
+  readonly unassigned = new Map<string, Place>();
+  #isEnded = false;
+
+  constructor(brokerId: number, directoryId: string, listener: ReplicaListener) {
+    this.#brokerId = brokerId;
+    this.#directoryId = directoryId;
+    this.#listener = listener;
+  }
+
+  list(): Replica[] {
+    return [...this.#entries.values()].map((entry) => this.#replicaOf(entry));
+  }
+
+  /** Applies the change of a partition; null where it has no replica on this broker. */
+  update(before: Partition | null, after: Partition | null): void {
+    if (this.#isEnded) return;
+    const isRecreated = before?.topic_id !== after?.topic_id;
+    if (before !== null && isRecreated) this.#remove(keyOf(before));
+    if (after === null) return;
+    const key = keyOf(after);
+    const directory = after.directory_ids[after.replica_ids.indexOf(this.#brokerId)];
+    if (directory === this.#directoryId) this.unassigned.delete(key);
+    else this.unassigned.set(key, after);
+    // After the loss of a disk the controller must know that the replica is empty, before the replica can join the ISR.
+    const isUsable = directory === this.#directoryId || UNKNOWN_DIRS.includes(directory);
+    if (!isUsable && !this.#entries.has(key)) return;
+    this.#forgetProposal(key);
+    const entry = { partition: after, proposal: null };
+    this.#entries.set(key, entry);
+    this.#listener.onReplica(this.#replicaOf(entry));
+  }
+
+  /**
+   * Proposes the ISR that `change` makes of the current one. Returns false if the broker no longer leads in the epoch of
+   * `replica`, if an earlier proposal is pending, or if `change` returns null.
+   */
+  propose(replica: Replica, change: (partition: Partition) => IsrChange["isr"] | null): boolean {
+    const place = { topic_id: replica.topicId, partition_id: replica.partitionId };
+    const entry = this.#entries.get(keyOf(place));
+    if (this.#isEnded || entry === undefined || entry.proposal !== null) return false;
+    const { leader_id, leader_epoch, partition_epoch } = entry.partition;
+    const isLeader = leader_id === this.#brokerId && leader_epoch === replica.leaderEpoch;
+    const isr = isLeader ? change(entry.partition) : null;
+    if (isr === null) return false;
+    entry.proposal = { ...place, leader_epoch, partition_epoch, isr };
+    this.unanswered.add(entry.proposal);
+    this.#listener.onReplica(this.#replicaOf(entry));
+    return true;
+  }
+
+  /** Takes the response to a proposal. As in Kafka, a refused proposal is withdrawn. */
+  onResult(proposal: IsrChange, { error }: KafkaIsrChangeResultList["data"][number]): void {
+    // A controller with older metadata than this broker has been replaced, so the proposal is sent again.
+    if (error === "NOT_CONTROLLER" || !this.unanswered.delete(proposal)) return;
+    const entry = this.#entries.get(keyOf(proposal));
+    if (error === null || SUPERSEDED.includes(error) || entry === undefined) return;
+    entry.proposal = null;
+    this.#listener.onReplica(this.#replicaOf(entry));
+  }
+
+  /** Reports each replica without a leader, so that the program neither leads nor follows any longer. */
+  end(): void {
+    if (this.#isEnded) return;
+    this.#isEnded = true;
+    this.unanswered.clear();
+    for (const replica of this.list()) this.#listener.onReplica(replica);
+  }
+
+  #remove(key: string): void {
+    const entry = this.#entries.get(key);
+    this.#forgetProposal(key);
+    this.#entries.delete(key);
+    this.unassigned.delete(key);
+    if (entry !== undefined) this.#listener.onRemoved(this.#replicaOf(entry));
+  }
+
+  #forgetProposal(key: string): void {
+    const proposal = this.#entries.get(key)?.proposal;
+    if (proposal) this.unanswered.delete(proposal);
+  }
+
+  #replicaOf({ partition, proposal }: Entry): Replica {
+    const leaderId = this.#isEnded ? -1 : partition.leader_id;
+    const proposedIds = proposal?.isr.map((member) => member.broker_id) ?? [];
+    return {
+      topicId: partition.topic_id,
+      topicName: partition.topic_name,
+      partitionId: partition.partition_id,
+      isLeader: leaderId === this.#brokerId,
+      leaderId,
+      leaderEpoch: partition.leader_epoch,
+      replicaIds: partition.replica_ids,
+      isr: partition.isr,
+      requiredIds: [...new Set([...partition.isr, ...proposedIds, ...partition.elr])],
+    };
+  }
+}

@@ -1,0 +1,101 @@
+// A broker that replicates messages. README.md says how to run it, and docs/getting-started/write-a-broker.md explains it.
+
+import { once } from "node:events";
+import * as fs from "node:fs";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import { text } from "node:stream/consumers";
+// In your own project, import from "quorate/client".
+import { BrokerSession, QuorateClient, type Replica } from "../../client/quorate-client.ts";
+import { MessageLog } from "./message-log.ts";
+import { Partition } from "./partition.ts";
+
+const { QUORATE_URL = "http://127.0.0.1:8080", QUORATE_TOKEN, PORT, DATA_DIR } = process.env;
+const brokerId = Number(process.argv[2] ?? 101);
+const port = Number(PORT ?? 9000 + brokerId);
+const folder = DATA_DIR ?? `.quorate-example/${brokerId}`;
+const identityPath = `${folder}/identity.json`;
+fs.mkdirSync(folder, { recursive: true });
+
+const partitions = new Map<string, Partition>();
+const nameOf = (replica: Replica) => `${replica.topicName}/${replica.partitionId}`;
+const print = (line: string) => console.log(`broker ${brokerId}: ${line}`);
+
+const client = new QuorateClient({ url: QUORATE_URL, token: QUORATE_TOKEN });
+const session: BrokerSession = new BrokerSession(client, {
+  brokerId,
+  listeners: [{ name: "HTTP", host: "127.0.0.1", port }],
+  store: {
+    read: () => (fs.existsSync(identityPath) ? fs.readFileSync(identityPath, "utf8") : null),
+    write(identity) {
+      fs.writeFileSync(`${identityPath}.new`, identity, { flush: true });
+      fs.renameSync(`${identityPath}.new`, identityPath);
+      // This also makes the names of the logs durable.
+      const directory = fs.openSync(folder, "r");
+      fs.fsyncSync(directory);
+      fs.closeSync(directory);
+    },
+  },
+  onReplica(replica) {
+    // The id, unlike the name, changes when a topic is deleted and created again.
+    const open = () => new MessageLog(`${folder}/${replica.topicId}-${replica.partitionId}.log`);
+    const partition = partitions.get(nameOf(replica)) ?? new Partition(session, brokerId, replica, open());
+    partitions.set(nameOf(replica), partition);
+    if (replica.isr !== partition.replica.isr || partition.replica.leaderEpoch < 0)
+      print(`${nameOf(replica)} has leader ${replica.leaderId} and ISR ${replica.isr}`);
+    partition.update(replica);
+  },
+  onRemoved(replica) {
+    const partition = partitions.get(nameOf(replica));
+    partitions.delete(nameOf(replica));
+    partition?.update({ ...replica, isLeader: false, leaderId: -1 });
+    partition?.log.delete();
+    print(`${nameOf(replica)} is removed`);
+  },
+  onError: (error) => print(String(error)),
+});
+
+/** POST /<topic>/<partition> writes its body as a message, and GET lists the messages. Followers use /<topic>/<partition>/fetch. */
+async function serve(request: IncomingMessage, response: ServerResponse): Promise<unknown> {
+  const body = await text(request);
+  const [, topicName, partitionId, action] = (request.url ?? "").split("/");
+  const partition = partitions.get(`${topicName}/${partitionId}`);
+  if (partition === undefined) throw new Error(`This broker has no replica of ${request.url}.`);
+  if (action === "fetch") return partition.serveFetch(JSON.parse(body));
+  if (!partition.replica.isLeader) {
+    response.writeHead(307, { Location: partition.leaderUrl() });
+    return { leader: partition.replica.leaderId };
+  }
+  return request.method === "POST" ? { offset: await partition.produce(body) } : partition.consume();
+}
+
+const server = createServer(async (request, response) => {
+  const result = await serve(request, response).catch((error: Error) => {
+    response.writeHead(503);
+    return { error: error.message };
+  });
+  response.end(`${JSON.stringify(result)}\n`);
+});
+// The port also keeps a second process with this id away from the data.
+await once(server.listen(port, "127.0.0.1"), "listening");
+
+setInterval(() => {
+  for (const partition of partitions.values()) partition.removeSlowFollowers();
+}, 1000);
+
+function flush() {
+  for (const partition of partitions.values()) partition.log.flush();
+}
+for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => void session.shutDown(flush));
+
+try {
+  await session.start();
+  print(`serving on port ${port} with epoch ${session.brokerEpoch}`);
+} catch {
+  // `ended` reports the error, unless a shutdown has interrupted the start.
+}
+await session.ended().catch((error: Error) => {
+  print(error.message);
+  process.exit(1);
+});
+print("shut down cleanly");
+process.exit(0);
