@@ -92,7 +92,7 @@ export class BrokerSession {
 
   /** The `min.insync.replicas` of the topic or the cluster, by default 1. As in Kafka, it is at most the number of replicas. */
   minIsr({ topicName, replicaIds }: Replica): number {
-    const configs = [...this.cache.configs("topic", topicName), ...this.cache.configs("broker", "")];
+    const configs = [...this.cache.configs("TOPIC", topicName), ...this.cache.configs("BROKER", "")];
     const config = configs.find(({ name }) => name === "min.insync.replicas");
     return Math.min(Number(config?.value ?? 1), replicaIds.length);
   }

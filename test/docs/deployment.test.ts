@@ -1,4 +1,4 @@
-/** One Worker under Wrangler and Miniflare: the requests of the README, the HTTP walkthrough, and the bridge of the Cloudflare guide. */
+/** One Worker under Wrangler and Miniflare: the requests of the README, the HTTP walkthrough, "Write a broker", and the bridge of the Cloudflare guide. */
 
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
@@ -46,11 +46,11 @@ function masked(output: string): string {
   return output.replaceAll(/(?<=(?:offset|epoch)":)\d+|(?<="leader_id":)[1-3]\b/g, "N");
 }
 
-async function takeWalkthrough(cwd: string, port: string): Promise<void> {
+async function followGuide(name: string, cwd: string, port: string): Promise<void> {
   const shell = new GuideShell(onTestFinished);
   await shell.run(`cd ${cwd}`);
-  const examples = examplesOf("docs/getting-started/http-walkthrough.md");
-  expect(examples.length).toBeGreaterThan(10);
+  const examples = examplesOf(`docs/getting-started/${name}.md`);
+  expect(examples.length).toBeGreaterThan(9);
   for (const { command, output } of examples) {
     const run = async () => masked(await shell.run(replaced(command, { 8787: port })));
     // These commands have time limits of their own, which a busy machine can exceed.
@@ -93,5 +93,5 @@ test("anonymous requests create no controller; then the documented requests get 
 
   const { port } = new URL(deployment.url);
   await sendReadmeRequests(cwd, port);
-  await Promise.all([takeWalkthrough(cwd, port), joinStockBroker(deployment.url, tokenFile)]);
+  await Promise.all([followGuide("http-walkthrough", cwd, port), followGuide("write-a-broker", cwd, port), joinStockBroker(deployment.url, tokenFile)]);
 });

@@ -12,7 +12,8 @@ import { promisify } from "node:util";
 import type { TestContext } from "vitest";
 import { QuorateClient } from "../../client/quorate-client.ts";
 import { freePorts } from "../../host/ports.ts";
-import { MAIN, ROOT } from "./command.ts";
+import { MAIN } from "../harness/command.ts";
+import { ROOT } from "./command.ts";
 
 type Context = Pick<TestContext, "expect" | "onTestFinished">;
 
@@ -238,9 +239,9 @@ export async function liveWholeLife(
   await untilHealthy();
 
   await fleet.start(104);
-  await fleet.shell("quorate rebalance --execute --wait --yes");
+  await fleet.shell("quorate rebalance --execute --wait");
   expect(fleet.logFiles(104)).toHaveLength(2);
-  await fleet.shell("quorate broker decommission 101 --execute --wait --yes");
+  await fleet.shell("quorate broker decommission 101 --execute --wait");
   await expect.poll(() => fleet.logFiles(101), PATIENCE).toEqual([]);
   await fleet.stop(101, "SIGTERM");
   await client.brokers.unregister(101);

@@ -46,7 +46,7 @@ async function deploy(bootstrapToken: string): Promise<URL> {
   return miniflare.ready;
 }
 
-test("the requests of the README get their responses, also after a crash of the active controller", async () => {
+test("the requests of the README get their responses, and again after a crash of the active controller", async () => {
   const bootstrapToken = newSecret();
   const { origin, port } = await deploy(bootstrapToken);
   const shell = new RequestShell({ "./.dev.vars": `BOOTSTRAP_TOKEN=${bootstrapToken}` });
@@ -56,7 +56,7 @@ test("the requests of the README get their responses, also after a crash of the 
     expect(await shell.run(command), command).toBe(expected);
   };
   const quorum = async () => JSON.parse(await shell.run("api quorum"));
-  expect(steps.filter(({ expected }) => expected !== undefined)).toHaveLength(4);
+  expect(steps.filter(({ expected }) => expected !== undefined)).toHaveLength(5);
 
   const deletion = stepWith("-X DELETE");
   for (const step of steps.slice(0, steps.indexOf(deletion))) await check(step);
@@ -69,10 +69,9 @@ test("the requests of the README get their responses, also after a crash of the 
   expect((await quorum()).leader_epoch).toBeGreaterThan(before.leader_epoch);
 
   // The new leader has the broker and the topic, and commits a change with the one remaining follower.
-  await check(stepWith("heartbeats"));
-  await check(stepWith("partitions/0"));
+  for (const step of steps.slice(0, steps.indexOf(stepWith("want_shut_down")))) await check(step);
   const { command, expected, ...creation } = stepWith("api topics --json");
-  const renamed = (text = "") => text.replace("orders", "payments");
+  const renamed = (text = "") => text.replaceAll("orders", "payments");
   await check({ ...creation, command: renamed(command), expected: renamed(expected) });
 
   // The purge needs every controller.
