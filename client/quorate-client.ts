@@ -23,15 +23,18 @@ import type { CallOptions } from "./http/call-options.ts";
 import { clusterUrl } from "./http/cluster-path.ts";
 import { QuorateError } from "./http/quorate-error.ts";
 import { Transport } from "./http/transport.ts";
+import { MetadataCache } from "./metadata-cache.ts";
 
 export type { AclDeletion, AclEntry, AclFilter } from "./areas/acls.ts";
-export type { LogFilter, LogPage, RawLog } from "./areas/log.ts";
+export type { LogFilter, LogPage, RawLog, WatchFilter } from "./areas/log.ts";
 export type { PlanGoal } from "./areas/operations.ts";
+export type { MetadataUpdate } from "./calls/watch.ts";
 export type * from "./generated/records.ts";
 export type * from "./generated/types.ts";
 export type { ApiResponse } from "./http/api-response.ts";
 export type * from "./http/call-options.ts";
-export { QuorateError };
+export type { CacheChange, ItemChange, ItemOf, MetadataCacheOptions } from "./metadata-cache.ts";
+export { MetadataCache, QuorateError };
 
 export interface QuorateClientOptions {
   /**

@@ -13,7 +13,7 @@ export const TASKS: Readonly<Record<string, readonly string[]>> = {
     "election",
     "feature",
   ],
-  "Inspect a cluster": ["status", "doctor", "log", "why", "diff", "verify", "follow"],
+  "Inspect a cluster": ["status", "doctor", "log", "watch", "why", "diff", "verify", "follow"],
   "Control access": ["token", "acl"],
   "Maintain the quorum": ["voter", "snapshot", "backup", "restore", "recover"],
   "Migrate from and to Apache Kafka": ["migrate"],
@@ -88,6 +88,8 @@ quorate status --watch
 quorate doctor --backup /var/backups/quorate
 quorate log --follow
 quorate log --records --type TOPIC_RECORD --topic orders
+quorate watch --topics orders,payments
+quorate watch --broker 11 --changes-only
 quorate why orders 3
 quorate why voters
 quorate diff 1h now

@@ -1,4 +1,4 @@
-// The commands that show the state of a cluster and its history: status, log, why and diff.
+// The commands that show the state of a cluster and its history: status, log, watch, why and diff.
 
 import { type Command, Option } from "commander";
 import type { LogRecordType, QuorateClient } from "../../client/quorate-client.ts";
@@ -14,6 +14,7 @@ import { logLines } from "./log.ts";
 import { EXIT_STATUS } from "./quorum-health.ts";
 import { readPastStatus, readStatus, statusOutput } from "./status.ts";
 import { statusScreens } from "./status-watch.ts";
+import { printWatch } from "./watch.ts";
 
 interface StatusOptions {
   readonly watch?: boolean;
@@ -54,6 +55,15 @@ export function addInspectionCommands(program: Command): void {
     .option("--topic <name>", "only records about this topic")
     .option("--broker <id>", "only records about this broker", integerOf)
     .action(run(printLog));
+  addClientCommand(program, "watch", "print the metadata and then each change, one item per line")
+    .option(
+      "--broker <id>",
+      "of the topics, only the partitions with a replica on this broker",
+      integerOf,
+    )
+    .option("--topics <names>", "only these topics, separated by commas", listOf)
+    .option("--changes-only", "do not print the current metadata first", false)
+    .action(run(printWatch));
   addHistoryCommands(program);
 }
 

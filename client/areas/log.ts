@@ -1,7 +1,8 @@
-/** The metadata log, as decoded records, as binary batches and as a feed; and the metadata image. */
+/** The metadata log, as decoded records, as binary batches and as a feed; and the metadata image, read once or watched. */
 
 import { type ImageItem, imageLines } from "../calls/image-lines.ts";
 import { followLog } from "../calls/log-feed.ts";
+import { type MetadataUpdate, watchMetadata } from "../calls/watch.ts";
 import type { KafkaMetadataRecordList, LogRecord, LogRecordType } from "../generated/types.ts";
 import { type ApiResponse, integerHeader } from "../http/api-response.ts";
 import type { CallOptions, ReadOptions } from "../http/call-options.ts";
@@ -50,6 +51,19 @@ export interface LogOptions<T extends LogRecordType> extends LogPosition, LogFil
 export interface FeedOptions<T extends LogRecordType> extends CallOptions, LogFilter<T> {
   /** The first offset. Default: the end of the log. */
   readonly from?: number | undefined;
+}
+
+/** Limits a watch to the brokers, the features, and some topics with their partitions and configs. Absent fields select all. */
+export interface WatchFilter {
+  /** Selects the partitions with a replica on this broker. Without `topics`, also its configs and their cluster-wide defaults. */
+  readonly brokerId?: number | undefined;
+  /** The names of 1 to 100 topics, which need not exist yet. */
+  readonly topics?: readonly string[] | undefined;
+}
+
+export interface WatchOptions extends CallOptions, WatchFilter {
+  /** The `id` of the last update of a watch with the same filter, or the offset of a copy. Default: begin with an image. */
+  readonly after?: string | number | undefined;
 }
 
 export class LogArea extends LogEndpoints {
@@ -107,6 +121,20 @@ export class LogArea extends LogEndpoints {
       },
       { from, signal },
     );
+  }
+
+  /**
+   * Yields the metadata and then the changes of each batch, until the signal aborts, which is no error. It reconnects and
+   * throws as `feed` does. `MetadataCache` applies these updates to a copy.
+   */
+  watch(options: WatchOptions = {}): AsyncGenerator<MetadataUpdate, void, undefined> {
+    const { brokerId, topics, after, signal } = options;
+    const query = { broker: brokerId, topics: topics?.join(",") };
+    const open = (id: string | null) => {
+      const headers = id === null ? {} : { "Last-Event-ID": id };
+      return this.calls.open("watchMetadata", { query, headers }, callOf(options));
+    };
+    return watchMetadata(open, after === undefined ? null : String(after), signal);
   }
 
   /** The complete metadata at one offset, which the first line contains. Throws when the stream is incomplete. */

@@ -1,6 +1,10 @@
 /** Parses server-sent events from a byte stream, independent of its chunks (HTML standard, section 9.2). */
 
 import { createParser } from "eventsource-parser";
+import { sleep } from "../http/backoff.ts";
+import { chunksOf } from "../http/body.ts";
+import { QuorateError } from "../http/quorate-error.ts";
+import type { OpenResponse } from "../http/transport.ts";
 
 export interface ServerSentEvent {
   /** The id of this event, which is not inherited from an earlier one as in browsers; null when it has none. */
@@ -11,6 +15,11 @@ export interface ServerSentEvent {
 
 /** Larger than any event of the log. */
 const MAX_CHARACTERS = 2 ** 26;
+/** The gateway sends at least a comment every 10 s. */
+const SILENCE_MS = 30_000;
+/** After this time without an event, the client checks whether another gateway should serve the stream. */
+const STALL_MS = 5000;
+const MAX_PAUSE_MS = 10_000;
 
 export class EventStreamParser {
   /** The reconnection time that the stream has sent; null before. */
@@ -38,5 +47,72 @@ export class EventStreamParser {
   push(bytes: Uint8Array): ServerSentEvent[] {
     this.#parser.feed(this.#decoder.decode(bytes, { stream: true }));
     return this.#events.splice(0);
+  }
+}
+
+/** The events of each chunk, until the stream ends or breaks. Sets `pauseMs` to the reconnection time that the stream sends. */
+export async function* eventsOf(
+  stream: OpenResponse,
+  reconnection: { pauseMs: number },
+): AsyncGenerator<ServerSentEvent[], void, undefined> {
+  const parser = new EventStreamParser();
+  const chunks = chunksOf(stream, SILENCE_MS);
+  const progress = { events: 0 };
+  void endWhenSuperseded(stream, progress);
+  try {
+    for (let chunk = await nextOf(chunks); chunk !== null; chunk = await nextOf(chunks)) {
+      const events = parser.push(chunk);
+      progress.events += events.length;
+      reconnection.pauseMs = Math.min(parser.retryMs ?? reconnection.pauseMs, MAX_PAUSE_MS);
+      yield events;
+    }
+  } finally {
+    stream.timer.end();
+    await chunks.return();
+  }
+}
+
+/** A gateway that is cut off from the quorum keeps its stream open and sends only comments, so the stream itself never fails. */
+async function endWhenSuperseded(
+  { timer, isSuperseded }: OpenResponse,
+  progress: { events: number },
+): Promise<void> {
+  if (isSuperseded === null) return;
+  for (;;) {
+    const { events } = progress;
+    await sleep(STALL_MS, timer.signal);
+    if (timer.signal.aborted) return;
+    if (progress.events === events && (await isSuperseded())) timer.end();
+  }
+}
+
+/** The next chunk; null when the stream has ended or failed. A failure is no error: the next stream continues. */
+async function nextOf(chunks: AsyncGenerator<Uint8Array, void>): Promise<Uint8Array | null> {
+  try {
+    return (await chunks.next()).value ?? null;
+  } catch {
+    return null;
+  }
+}
+
+/** Opens a stream; null when the signal has aborted. */
+export async function openOrEnd(
+  open: () => Promise<OpenResponse>,
+  signal: AbortSignal | undefined,
+): Promise<OpenResponse | null> {
+  try {
+    return await open();
+  } catch (error) {
+    if (signal?.aborted) return null;
+    throw error;
+  }
+}
+
+export function jsonIn(data: string): unknown {
+  try {
+    return JSON.parse(data);
+  } catch (cause) {
+    const facts = { status: null, errorCode: null, cause };
+    throw new QuorateError("Cannot follow the log: an event is not JSON.", facts);
   }
 }

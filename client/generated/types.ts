@@ -1208,6 +1208,7 @@ export type MetadataItem =
   | {
       readonly type: "PARTITION";
       readonly topic_name: string;
+      readonly topic_id: string;
       readonly partition_id: number;
       readonly replica_ids: readonly number[];
       readonly directory_ids: readonly string[];
@@ -1274,6 +1275,21 @@ export type ImageLine =
       readonly type: "END";
       /** The number of lines between IMAGE and END. */
       readonly items: number;
+    };
+
+export type WatchEvent =
+  | {
+      readonly type: "IMAGE";
+      readonly cluster_id: string;
+      readonly offset: number;
+      readonly epoch: number;
+    }
+  | MetadataItem
+  | { readonly type: "DELETED"; readonly item: MetadataItem }
+  | {
+      readonly type: "COMMIT";
+      /** The copy is complete up to this offset, inclusive. */
+      readonly offset: number;
     };
 
 export interface KafkaLogBatch {

@@ -17,7 +17,12 @@ export function isBatchedRead(request: ApiRequest): request is Read {
 
 /** Whether a read of the log can share a call with others that wait for the same records. */
 export function isCoalescedLogRead(request: ApiRequest): request is LogRead {
-  return request.kind === "log" && request.form === "records" && request.together === true;
+  return request.kind === "log" && request.form !== "raw" && request.together === true;
+}
+
+/** The same text for all reads of the log that get the same reply if they are authorized. */
+export function sharedQueryOf(request: LogRead): string {
+  return JSON.stringify({ ...request, sender: null, topics: null });
 }
 
 /** Whether the controller has not reached the offset of the read. Sent again in a call of its own, the read waits for it. */

@@ -189,7 +189,8 @@ function overloaded(): Error {
 }
 
 function isEmptyLog(reply: ApiReply): boolean {
-  return reply.kind === "log" && reply.records.length + reply.raw.length === 0;
+  if (reply.kind !== "log") return false;
+  return reply.records.length + reply.raw.length + (reply.batches?.length ?? 0) === 0;
 }
 
 function weightOf(request: ApiRequest): number {

@@ -2,7 +2,12 @@ import { decode, encode } from "cborg/extended";
 import * as v from "valibot";
 import { parseClientJson } from "../../src/base/client-json.ts";
 import { type ApiRequest, RELAYED_REQUEST } from "../../src/controller/call-table.ts";
-import { isBatchedRead, isCoalescedLogRead, MAX_BATCH_SIZE } from "../bindings/batched-reads.ts";
+import {
+  isBatchedRead,
+  isCoalescedLogRead,
+  MAX_BATCH_SIZE,
+  sharedQueryOf,
+} from "../bindings/batched-reads.ts";
 import type { RelayedCall } from "../bindings/controller-rpc.ts";
 
 const CALL = v.variant("method", [
@@ -32,7 +37,7 @@ type Field = v.InferOutput<typeof FIELD>;
 function isBatch(requests: ApiRequest[]): boolean {
   if (requests.every((one) => isBatchedRead(one) && one.waits === false)) return true;
   if (!requests.every(isCoalescedLogRead)) return false;
-  return new Set(requests.map((one) => JSON.stringify({ ...one, sender: null }))).size === 1;
+  return new Set(requests.map(sharedQueryOf)).size === 1;
 }
 
 export function encodeCall(call: RelayedCall): Uint8Array {

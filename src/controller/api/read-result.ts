@@ -123,7 +123,7 @@ export type ImageItem =
   | { readonly kind: "controller"; readonly controller: ControllerState }
   | { readonly kind: "broker"; readonly broker: BrokerState }
   | { readonly kind: "topic"; readonly topic: TopicState }
-  | ({ readonly kind: "partition" } & NamedPartition)
+  | ({ readonly kind: "partition"; readonly topicId: TopicState["topicId"] } & NamedPartition)
   | { readonly kind: "config"; readonly type: string; readonly setting: ImageSetting }
   | { readonly kind: "quota"; readonly quota: ClientQuotaState }
   | { readonly kind: "scram-credential"; readonly credential: ScramCredentialFacts }

@@ -114,6 +114,12 @@ export class Past {
     };
   }
 
+  /** The time of the batch that ends at `offset`, also of the last one before the log; null for earlier ones. */
+  timestampMsAt(offset: number): number | null {
+    const isCleaned = offset === this.logStartOffset - 1;
+    return (isCleaned ? this.lastCleanedRecord() : this.position(offset))?.timestampMs ?? null;
+  }
+
   /** See `voterSetsBefore`. */
   voterSets(endOffset: number): Iterable<StoredVoters | null> {
     return voterSetsBefore(this.#metadata.log, endOffset, this.#budget);

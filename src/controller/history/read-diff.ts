@@ -138,7 +138,8 @@ function* placesFrom(
   }
 }
 
-function* placesIn(past: Past, batch: Batch, fromIndex: number): Iterable<Place | null> {
+/** The distinct subjects of a batch, from an index on. Null is a place to pause. */
+export function* placesIn(past: Past, batch: Batch, fromIndex: number): Iterable<Place | null> {
   yield { batch, index: fromIndex, subject: null };
   if (batch.control) return;
   const before = past.view(batch.baseOffset - 1);

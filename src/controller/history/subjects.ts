@@ -86,7 +86,7 @@ export function partitionsSubject(topicId: Uuid, first: number, count: number): 
       for (let index = first; index < first + count; index++) {
         const partition = view.partition(topicId, index);
         if (partition === null) break;
-        entries.push({ id: index, item: { kind: "partition", topic, index, partition } });
+        entries.push({ id: index, item: { kind: "partition", topic, topicId, index, partition } });
       }
       return entries;
     },
@@ -99,10 +99,9 @@ export function brokerSubject(brokerId: number | null): Subject {
     kind: "broker",
     rows: brokerId === null ? KeyRanges.brokers : onlyKey(RowKeys.broker(brokerId)),
     entries: (view) =>
-      view
-        .brokers()
-        .filter((broker) => brokerId === null || broker.brokerId === brokerId)
-        .map((broker) => ({ id: broker.brokerId, item: { kind: "broker", broker } })),
+      (brokerId === null ? view.brokers() : [view.broker(brokerId)]).flatMap((broker) =>
+        broker === null ? [] : { id: broker.brokerId, item: { kind: "broker", broker } },
+      ),
   };
 }
 

@@ -318,10 +318,12 @@ export class ApiReads {
     const { settings, metadata, replica, leadership, budget, following } = this.#parts;
     const { apacheLeader, apachePeers } = this.#parts;
     const apacheLog = following ?? (apachePeers.wasMixed ? apacheLeader : null);
+    const past = () => new Past(metadata, budget, offset, apacheLog);
     const create = () => withinSizeLimit(steps());
     const steps = () =>
       readMetadata(read, view, {
-        past: () => new Past(metadata, budget, offset, apacheLog),
+        past,
+        timestampMs: () => past().timestampMsAt(offset),
         clusterId: settings.document.clusterId,
         leaderId: replica.leaderId,
         kraftVersion: replica.kraftVersion,

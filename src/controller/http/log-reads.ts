@@ -1,5 +1,6 @@
 /** Executes the gateway's reads of the log at the active controller, at once or after the next commit. */
 
+import type { Steps } from "../../base/steps.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";
 import type { MemoryPool } from "../../limits/memory-pool.ts";
 import type { Replica } from "../../raft/replica.ts";
@@ -10,6 +11,8 @@ import type { ApiAuthentication } from "../authorization/api-authentication.ts";
 import type { Caller } from "../authorization/caller.ts";
 import type { ApacheLeader } from "../following/apache-leader.ts";
 import type { Following } from "../following/following.ts";
+import { Past, UnreadableOffsetError } from "../history/past.ts";
+import { CommittedChanges } from "../history/read-changes.ts";
 import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
 import { CommittedLog, type LogRead, type LogReply } from "../reads/read-log.ts";
@@ -44,6 +47,7 @@ export class LogReads {
   readonly #parts: LogReadParts;
   readonly #log: CommittedLog;
   readonly #parkedLogReads: ParkedLogReads;
+  readonly #changes = new CommittedChanges();
 
   constructor(parts: LogReadParts, parkedMemory: MemoryPool) {
     this.#parkedLogReads = new ParkedLogReads(parkedMemory);
@@ -107,11 +111,17 @@ export class LogReads {
   }
 
   #schedule({ request, caller, reply }: { request: LogRead; caller: Caller; reply: Reply }): void {
-    const run = (startedMs: number) => void reply(this.#readLog(request, startedMs));
-    scheduleRead(this.#parts, caller, reply, run);
+    scheduleRead(this.#parts, caller, reply, (startedMs) => {
+      const { form } = request;
+      const refusal = this.#refusalAtStart(request, startedMs);
+      if (refusal !== null) reply(refusal);
+      else if (form === "changes") return this.#readChanges(request, reply);
+      else reply(this.#readLog({ ...request, form }));
+      return undefined;
+    });
   }
 
-  #readLog(request: LogRead, nowMs: number): LogReply | ApiFailure {
+  #refusalAtStart(request: LogRead, nowMs: number): ApiFailure | null {
     if (!this.#isServing) return notControllerReply(this.#parts.replica);
     // Authorized again, because the token or the permission may have been revoked in the meantime.
     const context = { request: READ_LOG, nowMs };
@@ -119,7 +129,24 @@ export class LogReads {
       request,
       this.#parts.authentication.authenticate(request.sender, context),
     );
-    if (caller instanceof ApiRefusal) return caller.reply;
+    return caller instanceof ApiRefusal ? caller.reply : null;
+  }
+
+  /** Reads only what is committed at its start, so that no change after a revocation reaches the caller. */
+  *#readChanges(request: LogRead, reply: Reply): Steps<void> {
+    const { metadata, budget } = this.#parts;
+    const { committedEndOffset: highWatermark, epoch } = metadata;
+    const { fromOffset: offset, index = 0, timestampMs = null } = request;
+    const past = new Past(metadata, budget, highWatermark - 1);
+    try {
+      reply(yield* this.#changes.read(past, { offset, index, timestampMs }, epoch));
+    } catch (error) {
+      if (!(error instanceof UnreadableOffsetError)) throw error;
+      reply({ kind: "offset-refused", message: error.message, offset: highWatermark - 1, epoch });
+    }
+  }
+
+  #readLog(request: LogRead & { readonly form: "records" | "raw" }): LogReply | ApiFailure {
     const highWatermark = this.#highWatermark;
     const { epoch } = this.#parts.replica;
     const { startOffset } = this.#parts.metadata.log;
@@ -132,6 +159,6 @@ export class LogReads {
   }
 }
 
-function authorizeLog({ form }: LogRead, caller: Caller | ApiRefusal): Caller | ApiRefusal {
-  return caller instanceof ApiRefusal ? caller : (logDenial(form, caller) ?? caller);
+function authorizeLog(request: LogRead, caller: Caller | ApiRefusal): Caller | ApiRefusal {
+  return caller instanceof ApiRefusal ? caller : (logDenial(request, caller) ?? caller);
 }

@@ -119,12 +119,22 @@ export class SpanningTransactions {
     let nextOffset = offset;
     for (const batch of readBatches(bytes)) {
       nextOffset = batch.lastOffset + 1;
-      const records = batch.control ? [] : readRecords(batch);
-      const marker = records.map(({ value }) => recordTypeOf(value)).find(isMarker);
+      const [marker] = markersOf(batch);
       if (marker !== undefined) return { marker, nextOffset };
     }
     return { nextOffset };
   }
+}
+
+/** Whether a transaction is open after a batch; null if the batch neither begins nor ends one. */
+export function isInTransactionAfter(batch: Batch): boolean | null {
+  const marker = markersOf(batch).at(-1);
+  return marker === undefined ? null : marker === "beginTransaction";
+}
+
+function markersOf(batch: Batch): Marker[] {
+  const records = batch.control ? [] : readRecords(batch);
+  return records.map(({ value }) => recordTypeOf(value)).filter(isMarker);
 }
 
 function isMarker(type: string): type is Marker {

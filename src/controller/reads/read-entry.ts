@@ -32,6 +32,8 @@ export interface ReadContext {
     | Pick<BrokerSessions, "isOverdue" | "maxHeartbeatAgeMs" | "sinceContactMs">
     | undefined;
   quorum(): QuorumDescription;
+  /** The time of the batch at the offset of the read; null when the log no longer has it. */
+  timestampMs(): number | null;
   /** The counts at the offset of the read; null when they have to be counted. */
   counts(): ClusterCounts | null;
 }

@@ -3,15 +3,20 @@
  * followed by a position in it. Secrets are omitted.
  */
 
+import * as v from "valibot";
+import { assert } from "../../base/assert.ts";
 import {
   ConfigResource,
   type ConfigResourceType,
   type ConfigSetting,
   type DelegationTokenState,
   type MetadataView,
+  type PartitionAt,
+  type PartitionPosition,
 } from "../../state/model/metadata-view.ts";
 import { PAGE } from "../api/api.ts";
 import type { ImageItem, ImageSetting, ListedDelegationToken } from "../api/read-result.ts";
+import { brokerResourcesOf, selectsAll, WATCH_FILTER, type WatchFilter } from "../api/watch.ts";
 import {
   aclParts,
   aclPosition,
@@ -20,6 +25,7 @@ import {
   InvalidPositionError,
   type PositionParts,
   PositionReader,
+  partitionPosition,
   quotaParts,
   quotaPosition,
   settingPosition,
@@ -27,22 +33,29 @@ import {
 import { takePage } from "./paging.ts";
 import { metadataRead } from "./read-entry.ts";
 import { credentialFacts } from "./read-lists.ts";
-import { readAllMetadata } from "./read-permissions.ts";
+import { watchAction } from "./read-permissions.ts";
 import { isSecretConfig } from "./redaction.ts";
 
 /** An item, and the position after it in its section. */
 interface PositionedItem {
   readonly item: ImageItem;
+  /** Items that precede `item` on the same page. */
+  readonly header?: readonly ImageItem[];
   readonly position: PositionParts;
 }
 
 type Section = (view: MetadataView, after: string | null) => Iterable<PositionedItem | null>;
 
+const features = whole((view) =>
+  [...view.features()].map(([name, level]) => ({ kind: "feature", name, level })),
+);
+const brokers = whole((view) => view.brokers().map((broker) => ({ kind: "broker", broker })));
+
 /** In the order of the image. Positions contain the index of the section. */
 const SECTIONS: readonly Section[] = [
-  whole((view) => [...view.features()].map(([name, level]) => ({ kind: "feature", name, level }))),
+  features,
   whole((view) => view.controllers().map((controller) => ({ kind: "controller", controller }))),
-  whole((view) => view.brokers().map((broker) => ({ kind: "broker", broker }))),
+  brokers,
   topics,
   ...Object.entries(ConfigResource).map(([name, type]) => configs(name, type)),
   quotas,
@@ -54,33 +67,103 @@ const SECTIONS: readonly Section[] = [
 
 export const imageReads = {
   image: metadataRead({
-    input: { page: PAGE },
-    permission: readAllMetadata,
-    *run(view, { page: { after, limit } }) {
+    input: { page: PAGE, filter: v.optional(WATCH_FILTER) },
+    permission: ({ filter }, caller) => watchAction(filter?.topics ?? null, caller),
+    *run(view, { page: { after, limit }, filter }, { timestampMs }) {
       const start = after === null ? null : new PositionReader(after);
       const first = start === null ? 0 : start.number();
       const inFirst = start?.rest() ?? null;
-      const positioned = itemsFrom(view, first, inFirst);
+      const sections = filter === undefined || selectsAll(filter) ? SECTIONS : sectionsOf(filter);
+      const positioned = itemsFrom(view, sections, { first, inFirst });
       const { items, next } = yield* takePage(positioned, {
         limit,
         positionOf: ({ position }) => position,
       });
-      return { items: items.map(({ item }) => item), next };
+      return {
+        items: items.flatMap(({ header = [], item }) => [...header, item]),
+        next,
+        /** On the first page: the time of the last batch in the image, by which a watcher recognizes the log. */
+        timestampMs: after === null ? timestampMs() : null,
+      };
     },
   }),
 };
 
 function* itemsFrom(
   view: MetadataView,
-  first: number,
-  inFirst: string | null,
+  sections: readonly Section[],
+  { first, inFirst }: { readonly first: number; readonly inFirst: string | null },
 ): Iterable<PositionedItem | null> {
-  for (const [index, section] of SECTIONS.entries()) {
+  for (const [index, section] of sections.entries()) {
     if (index < first) continue;
     for (const found of section(view, index === first ? inFirst : null)) {
-      yield found && { item: found.item, position: [index, ...found.position] };
+      yield found && { ...found, position: [index, ...found.position] };
     }
   }
+}
+
+/** The part of the image that a filter selects. `effectOn` selects the same items among the changes. */
+function sectionsOf(filter: WatchFilter): readonly Section[] {
+  const brokerConfigs = whole((view) =>
+    brokerResourcesOf(filter).flatMap((name) => configsOf(view, "BROKER", name)),
+  );
+  return [features, brokers, (view, after) => selectedTopics(view, filter, after), brokerConfigs];
+}
+
+/** The first selected partition of a topic has the topic and its configs as a header. The position is that of the partition. */
+function* selectedTopics(
+  view: MetadataView,
+  filter: WatchFilter,
+  after: string | null,
+): Iterable<PositionedItem | null> {
+  const last = after === null ? undefined : partitionPosition(after);
+  const from = last && { ...last, partitionIndex: last.partitionIndex + 1 };
+  let topic = last === undefined ? null : view.topicById(last.topicId);
+  for (const { topicId, partitionIndex: index, partition } of candidates(view, filter, from)) {
+    if (filter.brokerId !== null && !partition.replicas.includes(filter.brokerId)) {
+      yield null;
+      continue;
+    }
+    const header: ImageItem[] = [];
+    if (topic?.topicId !== topicId) {
+      topic = view.topicById(topicId);
+      assert(topic !== null, "a partition has a topic");
+      header.push({ kind: "topic", topic }, ...configsOf(view, "TOPIC", topic.name));
+    }
+    const item = { kind: "partition", topic: topic.name, topicId, index, partition } as const;
+    yield { item, header, position: [topicId, index] };
+  }
+}
+
+/** The partitions of the named topics, or else those of the broker, from a position on. */
+function* candidates(
+  view: MetadataView,
+  { brokerId, topics: names }: WatchFilter,
+  from: PartitionPosition | undefined,
+): Iterable<PartitionAt> {
+  if (names === null) return yield* view.partitionsOfBroker(brokerId ?? -1, from);
+  const named = [...new Set(names)].flatMap((name) => view.topicByName(name) ?? []);
+  const first = from === undefined ? 0 : named.findIndex((one) => one.topicId === from.topicId);
+  if (first === -1) throw new InvalidPositionError();
+  for (const { topicId, partitionCount } of named.slice(first)) {
+    const firstIndex = topicId === from?.topicId ? from.partitionIndex : 0;
+    for (let partitionIndex = firstIndex; partitionIndex < partitionCount; partitionIndex++) {
+      const partition = view.partition(topicId, partitionIndex);
+      if (partition !== null) yield { topicId, partitionIndex, partition };
+    }
+  }
+}
+
+function configsOf(
+  view: MetadataView,
+  type: "TOPIC" | "BROKER",
+  resourceName: string,
+): ImageItem[] {
+  return [...view.configs(ConfigResource[type], resourceName)].map(([name, value]) => ({
+    kind: "config",
+    type,
+    setting: withoutSecret(ConfigResource[type], { resourceName, name, value }),
+  }));
 }
 
 /** A short section, in which positions are indexes. */
@@ -118,7 +201,7 @@ function* partitions(
     const partition = view.partition(topic.topicId, index);
     if (partition === null) continue;
     yield {
-      item: { kind: "partition", topic: topicName, index, partition },
+      item: { kind: "partition", topic: topicName, topicId: topic.topicId, index, partition },
       position: [topicName, index + 1],
     };
   }

@@ -12,6 +12,7 @@ import { LOG_FILTER, type LogFilter } from "../api/api.ts";
 import type { LogRecordJson } from "../api/log-record.ts";
 import type { RequestIdentity } from "../api/request-identity.ts";
 import { jsonOfLog, type ResultJson } from "../api/result-json.ts";
+import { type BatchChanges, WATCHED_TOPICS } from "../api/watch.ts";
 import type { ApplyingLog } from "../metadata/applying-log.ts";
 import { type DecodedBatch, DecodedBatchCache } from "./decoded-batch-cache.ts";
 import type { IdleRuns } from "./idle-runs.ts";
@@ -27,7 +28,8 @@ const MAX_UNITS = 2 * DEFAULT_UNITS;
 const MAX_WAIT_MS = 60_000;
 
 export const LOG_READ = {
-  form: v.picklist(["records", "raw"]),
+  /** `changes`: the items of the image that the batches change (`read-changes.ts`). */
+  form: v.picklist(["records", "raw", "changes"]),
   /** -1 for the start of the log. */
   fromOffset: integer(-1),
   /** Reads the records below `fromOffset` instead, newest first. */
@@ -37,6 +39,11 @@ export const LOG_READ = {
   maxWaitMs: integer(0, MAX_WAIT_MS),
   /** Only for the form `records`. */
   filter: v.optional(LOG_FILTER),
+  /** Only for the form `changes`: the rest of its `ChangePosition`. */
+  index: v.optional(integer(0)),
+  timestampMs: v.optional(v.nullable(integer(Number.MIN_SAFE_INTEGER))),
+  /** Only for the form `changes`: the topics that the gateway passes on. They affect only the required permissions. */
+  topics: v.optional(WATCHED_TOPICS),
   /** Whether the read may share a call with equal reads. The replies to all of them, also refusals, then arrive together. */
   together: flag,
 };
@@ -47,6 +54,8 @@ export interface LogReply {
   readonly records: readonly LogRecordJson[];
   /** Whole batches, for `form: "raw"`. */
   readonly raw: Uint8Array;
+  /** For `form: "changes"`. */
+  readonly batches?: readonly BatchChanges[];
   readonly nextOffset: number;
   readonly logStartOffset: number;
   readonly highWatermark: number;

@@ -28,8 +28,32 @@ export function metricsDenial(caller: Caller): ApiRefusal | null {
  * The raw log contains secrets, so it requires the permission of a broker. The decoded log requires READ on the cluster, which
  * Kafka does not use. DESCRIBE would not do: the log names every resource, also those that an ACL denies.
  */
-export function logDenial(form: "raw" | "records", caller: Caller): ApiRefusal | null {
+export function logDenial({ form, topics }: LogAccess, caller: Caller): ApiRefusal | null {
+  if (form === "changes") return permissionDenial(watchAction(topics ?? null, caller), caller);
   return permissionDenial(onCluster(form === "raw" ? CLUSTER_ACTION : READ), caller);
+}
+
+interface LogAccess {
+  readonly form: "raw" | "records" | "changes";
+  readonly topics?: readonly string[] | null | undefined;
+}
+
+/**
+ * A watch requires the permission of the log. For a watch of named topics it suffices that the caller may describe the cluster,
+ * the topics and their configs. Returns an action that is still to be authorized, or null.
+ */
+export function watchAction(
+  topics: readonly string[] | null,
+  caller: Caller,
+): AuthorizedAction | null {
+  const isAllowed = (action: AuthorizedAction) => caller.authorize(action, { quiet: true });
+  if (topics === null || [READ, CLUSTER_ACTION].map(onCluster).some(isAllowed))
+    return readAllMetadata();
+  const onTopics = topics.flatMap((name) => [
+    onTopic(DESCRIBE, name),
+    onTopic(DESCRIBE_CONFIGS, name),
+  ]);
+  return [describeCluster(), ...onTopics].find((action) => !isAllowed(action)) ?? null;
 }
 
 /** Without the permission to describe a resource, a precondition must not reveal whether it exists. */

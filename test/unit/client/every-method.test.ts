@@ -294,6 +294,10 @@ test("the client reads the log, its feed and the image", async () => {
   for await (const line of log.image({ atOffset: createdOffset })) before.push(line.type);
   expect(createdOffset).toBeLessThan(imageOffset);
   expect(before.filter((type) => type === "PARTITION")).toHaveLength(2);
+  for await (const { isImage, events } of log.watch()) {
+    expect([isImage, events.map(({ type }) => type)]).toEqual([true, types.slice(1)]);
+    break;
+  }
 });
 
 test("the client creates, lists and downloads a snapshot", async () => {

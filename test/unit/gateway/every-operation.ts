@@ -246,6 +246,7 @@ const WRITTEN: readonly Example[] = [
   { operationId: "listHistory", query: { resource_type: "BROKER", resource_name: "101" } },
   { operationId: "getDiff", query: { from: FIRST_OFFSET, to: LAST_OFFSET } },
   { operationId: "followLog", query: { offset: "0" } },
+  { operationId: "watchMetadata", query: { broker: "101" } },
   { operationId: "listConsumerGroups", status: 501 },
   { operationId: "getConsumerGroup", params: GROUP, status: 501 },
   { operationId: "listConsumers", params: GROUP, status: 501 },

@@ -1,7 +1,12 @@
 // Calls the controllers of this deployment: frequent reads in batches, everything else in calls of its own.
 
 import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
-import { isBatchedRead, isCoalescedLogRead, lacksOffset } from "../../bindings/batched-reads.ts";
+import {
+  isBatchedRead,
+  isCoalescedLogRead,
+  lacksOffset,
+  sharedQueryOf,
+} from "../../bindings/batched-reads.ts";
 import type { ControllerRpc } from "../../bindings/controller-rpc.ts";
 import { controllerStub, deployedIds } from "../../bindings/controller-stub.ts";
 import type { Env } from "../../bindings/env.ts";
@@ -49,7 +54,7 @@ export function batchingCalls(
       const reply = await readsOf(id).metadata.read({ ...request, waits: false });
       if (!lacksOffset(reply, request)) return reply;
     } else if (isCoalescedLogRead(request)) {
-      return readsOf(id).log.read(JSON.stringify({ ...request, sender: null }), request);
+      return readsOf(id).log.read(sharedQueryOf(request), request);
     }
     return (await stubOf(id).api(request)) as ApiReply;
   };

@@ -54,6 +54,7 @@ const MetadataItem = v.variant("type", [
   line("TOPIC", { topic_name: v.string(), topic_id: v.string(), partitions_count: int }),
   line("PARTITION", {
     topic_name: v.string(),
+    topic_id: v.string(),
     partition_id: int,
     replica_ids: ids,
     directory_ids: v.array(v.string()),
@@ -90,8 +91,17 @@ const MetadataItem = v.variant("type", [
   line("ACL", v.omit(KafkaAcl, ["kind", "metadata", "cluster_id"]).entries),
   line("PRODUCER_IDS", { next_producer_id: v.string() }),
 ]);
+const imageStart = line("IMAGE", { cluster_id: v.string(), offset: count, epoch: int });
+const WatchEvent = v.variant("type", [
+  imageStart,
+  MetadataItem,
+  line("DELETED", { item: MetadataItem }),
+  line("COMMIT", {
+    offset: v.pipe(count, v.description("The copy is complete up to this offset, inclusive.")),
+  }),
+]);
 const ImageLine = v.variant("type", [
-  line("IMAGE", { cluster_id: v.string(), offset: count, epoch: int }),
+  imageStart,
   MetadataItem,
   line("END", {
     items: v.pipe(count, v.description("The number of lines between IMAGE and END.")),
@@ -149,6 +159,7 @@ export const LOG_SCHEMAS = {
   }),
   MetadataItem,
   ImageLine,
+  WatchEvent,
   KafkaLogBatch: item("KafkaLogBatch", {
     ...batch,
     at_offset: v.pipe(

@@ -15,7 +15,7 @@ import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { bareBroker, bareController } from "../routing/presentation.ts";
 
 /** Each part is one call, and the platform limits the calls per request. A million partitions take 250 calls. */
-const ITEMS_PER_PART = 4000;
+export const ITEMS_PER_PART = 4000;
 
 /** Reads the first part before the response begins, so that errors get an HTTP status. */
 export async function imageStream(
@@ -91,6 +91,7 @@ function partitionJson(item: Extract<ImageItem, { kind: "partition" }>) {
   return {
     type: "PARTITION" as const,
     topic_name: item.topic,
+    topic_id: item.topicId,
     partition_id: item.index,
     replica_ids: partition.replicas,
     directory_ids: partition.directories,

@@ -1,0 +1,197 @@
+/** A copy of the metadata that stays current, like an informer of Kubernetes. */
+
+import type { LogArea, WatchFilter } from "./areas/log.ts";
+import type { MetadataUpdate } from "./calls/watch.ts";
+import type { MetadataItem } from "./generated/types.ts";
+import { sleep } from "./http/backoff.ts";
+import { QuorateError } from "./http/quorate-error.ts";
+import { type ItemChange, type ItemOf, ItemStore } from "./item-store.ts";
+
+export type { ItemChange, ItemOf };
+
+export interface MetadataCacheOptions extends WatchFilter {
+  /** Closes the cache when it aborts. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** What one batch or transaction has changed in the copy. A new image is reported as its difference to the old copy. */
+export interface CacheChange {
+  readonly offset: number;
+  /** Empty when only the offset advances. */
+  readonly changes: readonly ItemChange[];
+}
+
+interface Waiter {
+  readonly offset: number;
+  resolve(): void;
+  reject(error: unknown): void;
+}
+
+/** The pause after a watch has failed. */
+const PAUSE_MS = 1000;
+/** A retry with the same access token would fail again. */
+const FINAL_STATUSES: readonly unknown[] = [401, 403];
+
+/** The getters return the items of the image, which must not be changed. They return null for an item that the copy lacks. */
+export class MetadataCache {
+  readonly #log: LogArea;
+  readonly #options: MetadataCacheOptions;
+  readonly #store = new ItemStore();
+  /** Its reason is the error that has ended the cache. */
+  readonly #ended = new AbortController();
+  readonly #changeListeners = new Set<(change: CacheChange) => void>();
+  readonly #errorListeners = new Set<(error: unknown) => void>();
+  readonly #waiters = new Set<Waiter>();
+  #running: Promise<void> | null = null;
+  #offset = -1;
+
+  constructor(client: { readonly log: LogArea }, options: MetadataCacheOptions = {}) {
+    this.#log = client.log;
+    this.#options = options;
+  }
+
+  /**
+   * Resolves when the first image is complete, and rejects if it cannot be read within the client's `timeoutMs`. Afterwards the
+   * cache reconnects until it is closed, or gets the status 401 or 403.
+   */
+  start(): Promise<void> {
+    this.#running ??= this.#run();
+    return this.waitFor(0);
+  }
+
+  /**
+   * The copy is complete up to this offset, inclusive; -1 before the first image. It also advances with batches that the filter
+   * hides, and goes back only if the cluster is restored or created again.
+   */
+  get offset(): number {
+    return this.#offset;
+  }
+
+  broker(brokerId: number): ItemOf<"BROKER"> | null {
+    return this.#store.get("BROKER", "", brokerId);
+  }
+
+  /** By id. */
+  brokers(): ItemOf<"BROKER">[] {
+    return this.#store.list("BROKER").sort((a, b) => a.broker_id - b.broker_id);
+  }
+
+  topic(name: string): ItemOf<"TOPIC"> | null {
+    return this.#store.get("TOPIC", "", name);
+  }
+
+  /** By name. */
+  topics(): ItemOf<"TOPIC">[] {
+    return this.#store.list("TOPIC").sort((a, b) => (a.topic_name < b.topic_name ? -1 : 1));
+  }
+
+  partition(topicName: string, index: number): ItemOf<"PARTITION"> | null {
+    return this.#store.get("PARTITION", topicName, index);
+  }
+
+  /** Those of one topic or of all, by topic name and index. */
+  partitions(topicName?: string): ItemOf<"PARTITION">[] {
+    if (topicName === undefined)
+      return this.topics().flatMap((one) => this.partitions(one.topic_name));
+    return this.#store.list("PARTITION", topicName).sort((a, b) => a.partition_id - b.partition_id);
+  }
+
+  /** The configs that are set on a resource, without defaults. The broker "" has the cluster-wide defaults. */
+  configs(resourceType: string, resourceName: string): ItemOf<"CONFIG">[] {
+    return this.#store.list("CONFIG", `${resourceType} ${resourceName}`);
+  }
+
+  /** All items, in no particular order. */
+  items(): MetadataItem[] {
+    return this.#store.all();
+  }
+
+  /** Calls the listener synchronously after each update of the copy, also the first image. Returns a function that removes it. */
+  onChange(listener: (change: CacheChange) => void): () => void {
+    this.#changeListeners.add(listener);
+    return () => void this.#changeListeners.delete(listener);
+  }
+
+  /** Calls the listener when the cache cannot reconnect, and when a listener of changes throws. Returns a function that removes it. */
+  onError(listener: (error: unknown) => void): () => void {
+    this.#errorListeners.add(listener);
+    return () => void this.#errorListeners.delete(listener);
+  }
+
+  /** Resolves when the copy includes an offset, such as that of a change. Rejects when the cache ends before. */
+  async waitFor(offset: number): Promise<void> {
+    if (this.#offset >= offset) return;
+    this.#ended.signal.throwIfAborted();
+    await new Promise<void>((resolve, reject) => this.#waiters.add({ offset, resolve, reject }));
+  }
+
+  /** Ends the stream. The copy stays readable. */
+  async close(): Promise<void> {
+    this.#end(new Error("The metadata cache is closed."));
+    await this.#running;
+  }
+
+  async #run(): Promise<void> {
+    const { brokerId, topics, signal: outer } = this.#options;
+    const { signal } = this.#ended;
+    const onAbort = () => this.#end(outer?.reason);
+    outer?.addEventListener("abort", onAbort, { signal });
+    if (outer?.aborted) onAbort();
+    let after: string | undefined;
+    while (!signal.aborted) {
+      try {
+        for await (const update of this.#log.watch({ brokerId, topics, after, signal })) {
+          if (signal.aborted) return;
+          after = update.id;
+          this.#apply(update);
+        }
+      } catch (error) {
+        const isDenied = error instanceof QuorateError && FINAL_STATUSES.includes(error.status);
+        if (isDenied || after === undefined) this.#end(error);
+        if (after !== undefined) this.#report(error);
+        await sleep(PAUSE_MS, signal);
+      }
+    }
+  }
+
+  #apply(update: MetadataUpdate): void {
+    const change = { offset: update.offset, changes: this.#store.apply(update) };
+    this.#offset = update.offset;
+    for (const listener of [...this.#changeListeners]) {
+      try {
+        listener(change);
+      } catch (error) {
+        if (this.#errorListeners.size === 0) throwUncaught(error);
+        this.#report(error);
+      }
+    }
+    for (const waiter of this.#waiters) {
+      if (waiter.offset > update.offset) continue;
+      this.#waiters.delete(waiter);
+      waiter.resolve();
+    }
+  }
+
+  #report(error: unknown): void {
+    for (const listener of [...this.#errorListeners]) {
+      try {
+        listener(error);
+      } catch (thrown) {
+        throwUncaught(thrown);
+      }
+    }
+  }
+
+  #end(reason: unknown): void {
+    this.#ended.abort(reason);
+    for (const waiter of this.#waiters) waiter.reject(reason);
+    this.#waiters.clear();
+  }
+}
+
+/** Reports a bug in a listener as the platform does for its own listeners, and leaves the cache running. */
+function throwUncaught(error: unknown): void {
+  queueMicrotask(() => {
+    throw error;
+  });
+}
