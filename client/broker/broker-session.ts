@@ -18,15 +18,19 @@ export interface BrokerSessionOptions extends ReplicaListener {
   readonly listeners: RegisterBrokerRequest["listeners"];
   readonly rack?: string | undefined;
   readonly store: IdentityStore;
-  /** Gets the errors after which the session tries again. Default: `console.warn`. */
-  readonly onError?: ((error: unknown) => void) | undefined;
+  /** Gets the errors after which the session continues, such as a failed heartbeat. Log them. */
+  onError(error: unknown): void;
   /** Keep it below a third of broker.session.timeout.ms. Default: 2 s. */
   readonly heartbeatIntervalMs?: number | undefined;
   /** How long the registration and the controlled shutdown may each take. Default: 60 s. */
   readonly timeoutMs?: number | undefined;
 }
 
-type Client = { readonly brokers: BrokersArea; readonly cluster: ClusterArea; readonly log: LogArea };
+type Client = {
+  readonly brokers: BrokersArea;
+  readonly cluster: ClusterArea;
+  readonly log: LogArea;
+};
 
 const STALE_BROKER_EPOCH = 40903;
 const DUPLICATE_REGISTRATION = 40904;
@@ -92,7 +96,10 @@ export class BrokerSession {
 
   /** The `min.insync.replicas` of the topic or the cluster, by default 1. As in Kafka, it is at most the number of replicas. */
   minIsr({ topicName, replicaIds }: Replica): number {
-    const configs = [...this.cache.configs("TOPIC", topicName), ...this.cache.configs("BROKER", "")];
+    const configs = [
+      ...this.cache.configs("TOPIC", topicName),
+      ...this.cache.configs("BROKER", ""),
+    ];
     const config = configs.find(({ name }) => name === "min.insync.replicas");
     return Math.min(Number(config?.value ?? 1), replicaIds.length);
   }
@@ -168,7 +175,7 @@ export class BrokerSession {
         return (await this.#client.brokers.register(request, { signal })).value;
       } catch (error) {
         if (!isTemporary(error) || performance.now() >= deadlineMs) throw error;
-        if (tries === 1) this.#warn(error);
+        if (tries === 1) this.#options.onError(error);
         await sleep(5 * POLL_MS, signal);
       }
     }
@@ -178,7 +185,10 @@ export class BrokerSession {
     try {
       for (const { before, after } of changes) {
         if ((after ?? before)?.type !== "PARTITION") continue;
-        replicas.update(before?.type === "PARTITION" ? before : null, after?.type === "PARTITION" ? after : null);
+        replicas.update(
+          before?.type === "PARTITION" ? before : null,
+          after?.type === "PARTITION" ? after : null,
+        );
       }
     } catch (error) {
       // The program has missed a role, and must not continue with the old one.
@@ -186,7 +196,9 @@ export class BrokerSession {
     }
     if (replicas.unassigned.size > 0) this.#changes.wake();
     // A controlled shutdown waits until all brokers have reported the new leaders.
-    const isAwaited = this.cache.brokers().some((one) => one.is_in_controlled_shutdown && !one.is_fenced);
+    const isAwaited = this.cache
+      .brokers()
+      .some((one) => one.is_in_controlled_shutdown && !one.is_fenced);
     if (isAwaited) this.#heartbeats.wake();
   }
 
@@ -222,7 +234,11 @@ export class BrokerSession {
     if (directory_id === undefined) replicas.unassigned.clear();
     const unassigned = firstOf(replicas.unassigned);
     if (directory_id !== undefined && unassigned.length > 0) {
-      const partitions = unassigned.map(([, { topic_id, partition_id }]) => ({ topic_id, partition_id, directory_id }));
+      const partitions = unassigned.map(([, { topic_id, partition_id }]) => ({
+        topic_id,
+        partition_id,
+        directory_id,
+      }));
       await brokers.assignDirectories(brokerId, { broker_epoch, partitions }, options);
       for (const [key, place] of unassigned)
         if (replicas.unassigned.get(key) === place) replicas.unassigned.delete(key);
@@ -233,14 +249,19 @@ export class BrokerSession {
   async #shutDown(flush: () => void | Promise<void>): Promise<void> {
     if (this.#replicas !== null) {
       this.#heartbeats.wake();
-      const isAgreed = await this.#heartbeatWith((state) => state.should_shut_down, this.#timeoutMs);
+      const isAgreed = await this.#heartbeatWith(
+        (state) => state.should_shut_down,
+        this.#timeoutMs,
+      );
       const message = `The controlled shutdown has not finished within ${this.#timeoutMs} ms.`;
-      if (!isAgreed && !this.#ended.signal.aborted) this.#warn(new Error(message));
+      if (!isAgreed && !this.#ended.signal.aborted) this.#options.onError(new Error(message));
     }
     this.#end(SHUT_DOWN);
     await flush();
     if (this.#identity === null || this.#brokerEpoch < 0) return;
-    await this.#options.store.write(JSON.stringify({ ...this.#identity, cleanEpoch: this.#brokerEpoch }));
+    await this.#options.store.write(
+      JSON.stringify({ ...this.#identity, cleanEpoch: this.#brokerEpoch }),
+    );
   }
 
   /** Waits for the response to a heartbeat. Returns false if the time passes or the session ends before. */
@@ -262,11 +283,7 @@ export class BrokerSession {
 
   #onError(error: unknown): void {
     if (isFinal(error)) this.#end(error);
-    else this.#warn(error);
-  }
-
-  #warn(error: unknown): void {
-    (this.#options.onError ?? console.warn)(error);
+    else this.#options.onError(error);
   }
 
   #end(reason: unknown): void {

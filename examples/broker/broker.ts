@@ -38,7 +38,8 @@ const session: BrokerSession = new BrokerSession(client, {
   onReplica(replica) {
     // The id, unlike the name, changes when a topic is deleted and created again.
     const open = () => new MessageLog(`${folder}/${replica.topicId}-${replica.partitionId}.log`);
-    const partition = partitions.get(nameOf(replica)) ?? new Partition(session, brokerId, replica, open());
+    const partition =
+      partitions.get(nameOf(replica)) ?? new Partition(session, brokerId, replica, open());
     partitions.set(nameOf(replica), partition);
     if (replica.isr !== partition.replica.isr || partition.replica.leaderEpoch < 0)
       print(`${nameOf(replica)} has leader ${replica.leaderId} and ISR ${replica.isr}`);
@@ -65,7 +66,9 @@ async function serve(request: IncomingMessage, response: ServerResponse): Promis
     response.writeHead(307, { Location: partition.leaderUrl() });
     return { leader: partition.replica.leaderId };
   }
-  return request.method === "POST" ? { offset: await partition.produce(body) } : partition.consume();
+  return request.method === "POST"
+    ? { offset: await partition.produce(body) }
+    : partition.consume();
 }
 
 const server = createServer(async (request, response) => {

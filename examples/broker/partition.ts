@@ -31,7 +31,10 @@ export class Partition {
   /** Aborts when the leader or its epoch changes. */
   #role = new AbortController();
   /** What the leader knows about its followers, from their fetches in this epoch. */
-  readonly #followers = new Map<number, { endOffset: number; target: number; caughtUpMs: number }>();
+  readonly #followers = new Map<
+    number,
+    { endOffset: number; target: number; caughtUpMs: number }
+  >();
   #election = { endOffset: 0, timeMs: 0 };
   /** The messages below this offset are acknowledged. */
   #highWatermark = 0;
@@ -66,7 +69,8 @@ export class Partition {
     this.log.append([{ epoch: leaderEpoch, value }]);
     this.#advance();
     const isStored = await this.#until(() => this.#highWatermark > offset, 2 * MAX_LAG_MS);
-    if (!isStored) throw new Error("The followers do not respond. The write may or may not be stored.");
+    if (!isStored)
+      throw new Error("The followers do not respond. The write may or may not be stored.");
     return offset;
   }
 
@@ -102,7 +106,9 @@ export class Partition {
 
   removeSlowFollowers(): void {
     const caughtUpMs = (id: number) => this.#followers.get(id)?.caughtUpMs ?? this.#election.timeMs;
-    const slowIds = this.replica.isr.filter((id) => performance.now() - caughtUpMs(id) > MAX_LAG_MS);
+    const slowIds = this.replica.isr.filter(
+      (id) => performance.now() - caughtUpMs(id) > MAX_LAG_MS,
+    );
     this.#session.shrinkIsr(this.replica, slowIds);
   }
 

@@ -93,5 +93,9 @@ test("anonymous requests create no controller; then the documented requests get 
 
   const { port } = new URL(deployment.url);
   await sendReadmeRequests(cwd, port);
-  await Promise.all([followGuide("http-walkthrough", cwd, port), followGuide("write-a-broker", cwd, port), joinStockBroker(deployment.url, tokenFile)]);
+  await Promise.all([
+    followGuide("http-walkthrough", cwd, port),
+    followGuide("write-a-broker", cwd, port),
+    joinStockBroker(deployment.url, tokenFile),
+  ]);
 });

@@ -37,13 +37,18 @@ export class ExampleFleet {
   /** What all processes have printed. */
   output = "";
 
-  private constructor({ expect, onTestFinished }: Context, url: string, token: string, ports: number[]) {
+  private constructor(
+    { expect, onTestFinished }: Context,
+    url: string,
+    token: string,
+    ports: number[],
+  ) {
     this.client = new QuorateClient({ url, token });
     this.#expect = expect;
     this.#env = { QUORATE_URL: url, QUORATE_TOKEN: token, NODE_NO_WARNINGS: "1" };
     this.#ports = ports;
     onTestFinished(async ({ task }) => {
-      if (task.result?.state === "fail") console.error(this.output);
+      if (task.result?.state === "fail") process.stderr.write(this.output);
       await this.stopWriting();
       await Promise.all([...this.#running.keys()].map((id) => this.stop(id, "SIGKILL")));
       rmSync(this.#folder, { recursive: true });
@@ -65,7 +70,10 @@ export class ExampleFleet {
   async start(id: number): Promise<void> {
     const own = { PORT: String(this.#ports[id - FIRST_ID]), DATA_DIR: this.#dataOf(id) };
     const env = { ...process.env, ...this.#env, ...own };
-    const child = spawn(process.execPath, ["examples/broker/broker.ts", String(id)], { cwd: ROOT, env });
+    const child = spawn(process.execPath, ["examples/broker/broker.ts", String(id)], {
+      cwd: ROOT,
+      env,
+    });
     this.#running.set(id, child);
     await new Promise<void>((resolve, reject) => {
       child.stderr.on("data", (text) => (this.output += text));
@@ -138,7 +146,8 @@ export class ExampleFleet {
 
   /** Waits until these brokers are the ISR of each partition. */
   async untilIsr(ids: readonly number[]): Promise<void> {
-    const isrs = async () => (await this.client.partitions.list("orders").all()).map(({ isr }) => isr.toSorted());
+    const isrs = async () =>
+      (await this.client.partitions.list("orders").all()).map(({ isr }) => isr.toSorted());
     await this.#expect.poll(isrs, PATIENCE).toEqual(PARTITIONS.map(() => ids));
   }
 
@@ -148,17 +157,25 @@ export class ExampleFleet {
     await this.untilIsr(ids);
     for (const partition of PARTITIONS) {
       const expected = this.#acknowledged.filter((one) => one.partition === partition);
-      const lost = (values: readonly string[]) => expected.filter((one) => values[one.offset] !== one.value);
-      for (const id of ids) this.#expect(lost(this.#stored(id, partition)), `broker ${id}`).toEqual([]);
+      const lost = (values: readonly string[]) =>
+        expected.filter((one) => values[one.offset] !== one.value);
+      for (const id of ids)
+        this.#expect(lost(this.#stored(id, partition)), `broker ${id}`).toEqual([]);
       const consume = async () => (await fetch(this.#urlOf(ids[0]!, partition))).json();
-      await this.#expect.poll(async () => lost((await consume()) as string[]), PATIENCE).toEqual([]);
+      await this.#expect
+        .poll(async () => lost((await consume()) as string[]), PATIENCE)
+        .toEqual([]);
     }
     return this.#acknowledged.length;
   }
 
   /** Runs shell commands that have `quorate` in their PATH. */
   async shell(commands: string): Promise<string> {
-    writeFileSync(join(this.#folder, "quorate"), `#!/bin/sh\nexec "${process.execPath}" "${MAIN}" "$@"\n`, { mode: 0o755 });
+    writeFileSync(
+      join(this.#folder, "quorate"),
+      `#!/bin/sh\nexec "${process.execPath}" "${MAIN}" "$@"\n`,
+      { mode: 0o755 },
+    );
     const env = { ...process.env, ...this.#env, PATH: `${this.#folder}:${process.env.PATH}` };
     return (await promisify(execFile)("sh", ["-ec", commands], { cwd: this.#folder, env })).stdout;
   }
@@ -176,7 +193,9 @@ export class ExampleFleet {
     const { port } = server.address() as AddressInfo;
     const restart = `#!/bin/sh\nexec "${process.execPath}" -e "fetch('http://127.0.0.1:${port}/$1')"\n`;
     writeFileSync(join(this.#folder, "restart-broker"), restart, { mode: 0o755 });
-    await this.shell(`sh rolling-restart.sh ./restart-broker ${ids.join(" ")}`).finally(() => server.close());
+    await this.shell(`sh rolling-restart.sh ./restart-broker ${ids.join(" ")}`).finally(() =>
+      server.close(),
+    );
   }
 
   logFiles(id: number): string[] {
@@ -185,7 +204,9 @@ export class ExampleFleet {
 
   #stored(id: number, partition: number): string[] {
     const name = this.logFiles(id).find((one) => one.endsWith(`-${partition}.log`))!;
-    const lines = readFileSync(join(this.#dataOf(id), name), "utf8").split("\n").slice(0, -1);
+    const lines = readFileSync(join(this.#dataOf(id), name), "utf8")
+      .split("\n")
+      .slice(0, -1);
     return lines.map((line) => JSON.parse(line).value);
   }
 
@@ -201,10 +222,18 @@ export class ExampleFleet {
 /** Takes three brokers through crashes, a freeze, a new disk, a rolling restart, growth, a decommission and a failover. */
 export async function liveWholeLife(
   context: Context,
-  deployment: { url: string; createCluster(): Promise<string>; abortObject(id: number): Promise<void> },
+  deployment: {
+    url: string;
+    createCluster(): Promise<string>;
+    abortObject(id: number): Promise<void>;
+  },
 ): Promise<void> {
   const { expect } = context;
-  const fleet = await ExampleFleet.create(context, deployment.url, await deployment.createCluster());
+  const fleet = await ExampleFleet.create(
+    context,
+    deployment.url,
+    await deployment.createCluster(),
+  );
   const { client } = fleet;
   const ids = [101, 102, 103];
   const untilHealthy = async (current = ids) => {
@@ -255,6 +284,5 @@ export async function liveWholeLife(
   await untilHealthy(remaining);
   expect((await client.quorum.get()).value.leader_epoch).toBeGreaterThan(epoch);
 
-  const count = await fleet.verify(remaining);
-  console.log(`${count} acknowledged messages, none lost`);
+  process.stdout.write(`${await fleet.verify(remaining)} acknowledged messages, none lost\n`);
 }

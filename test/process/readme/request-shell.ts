@@ -11,6 +11,7 @@ const CURL_OPTIONS = {
   request: { type: "string", short: "X" },
   "oauth2-bearer": { type: "string" },
   json: { type: "string" },
+  header: { type: "string", short: "H" },
 } as const;
 
 export class RequestShell {
@@ -78,6 +79,7 @@ async function curl(args: string[]): Promise<string> {
   const response = await fetch(positionals[0]!, {
     method: request,
     headers: {
+      ...(values.header !== undefined && Object.fromEntries([values.header.split(": ")])),
       ...(token !== undefined && { Authorization: `Bearer ${token}` }),
       ...(json !== undefined && { "Content-Type": "application/json" }),
     },

@@ -69,7 +69,8 @@ test("the requests of the README get their responses, and again after a crash of
   expect((await quorum()).leader_epoch).toBeGreaterThan(before.leader_epoch);
 
   // The new leader has the broker and the topic, and commits a change with the one remaining follower.
-  for (const step of steps.slice(0, steps.indexOf(stepWith("want_shut_down")))) await check(step);
+  const [start, end] = ["EPOCH=", "want_shut_down"].map((text) => steps.indexOf(stepWith(text)));
+  for (const step of steps.slice(start, end)) await check(step);
   const { command, expected, ...creation } = stepWith("api topics --json");
   const renamed = (text = "") => text.replaceAll("orders", "payments");
   await check({ ...creation, command: renamed(command), expected: renamed(expected) });
