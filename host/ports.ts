@@ -53,6 +53,15 @@ export async function freePorts(count: number): Promise<number[]> {
   return ports;
 }
 
+/** Finds the first of `count` consecutive free ports. */
+export async function freePortRange(count: number): Promise<number> {
+  for (;;) {
+    const ports = await freePorts(count);
+    const [first = 0] = ports;
+    if (ports.every((port, index) => port === first + index)) return first;
+  }
+}
+
 async function claimBlock(): Promise<void> {
   for (let left = BLOCK_COUNT; left > 0; left--) {
     const first = FIRST_PORT + BLOCK_SIZE * (nextBlock++ % BLOCK_COUNT);

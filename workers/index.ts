@@ -2,9 +2,11 @@
 
 import { env, waitUntil } from "cloudflare:workers";
 import consoleFiles from "#console-files";
+import "./bindings/binding-check.ts";
 import type { Env } from "./bindings/env.ts";
 import { hostOf } from "./bindings/host.ts";
 import { executionContext } from "./bindings/wait-until.ts";
+import type quorate from "./bindings/worker.d.ts";
 import { ControllerObject } from "./controller/controller-object.ts";
 import { storeBackups } from "./gateway/entry/scheduled-backup.ts";
 import { createFetchHandler } from "./gateway/entry/serve.ts";
@@ -23,11 +25,11 @@ if (host.kind === "machine") ControllerObject.connectPeers = dialPeers;
 const gateway =
   host.kind === "machine-gateway"
     ? linkedGateway(host)
-    : { hasRegistry: (env as Env).REGISTRY !== undefined };
+    : { hasRegistry: host.kind === "cloudflare" };
 
 export { CallEntrypoint, ControllerObject, HostEntrypoint, KafkaEntrypoint, RegistryObject };
 
 export default {
   fetch: createFetchHandler(consoleOf(consoleFiles), gateway),
   scheduled: storeBackups,
-} satisfies ExportedHandler<Env>;
+} satisfies ExportedHandler<Env> satisfies typeof quorate;

@@ -17,6 +17,11 @@ export function portOf(text: string): number {
   throw new InvalidArgumentError(`Expected a port from 1 to ${maxPort}.`);
 }
 
+/** 0 stands for a free port. */
+export function portOrZeroOf(text: string): number {
+  return text === "0" ? 0 : portOf(text);
+}
+
 /** Ascending. */
 export function controllerIdListOf(text: string): number[] {
   const ids = parseControllerIds(text);

@@ -2,14 +2,19 @@
 
 import { type StdioOptions, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
+import type { Readable } from "node:stream";
 import type { Command } from "commander";
 import { LOOPBACK } from "../../host/ports.ts";
 import { withPrivateUmask } from "../../host/storage/secrets/private-files.ts";
 import { DEV_VARS, ensureBootstrapToken } from "../../host/storage/secrets/secret-sources.ts";
-import { portOf } from "../command/arguments.ts";
-import { isJson } from "../command/output.ts";
+import { rootPathOf } from "../../workers/gateway/http/base-path.ts";
+import { logOption, portOf } from "../command/arguments.ts";
+import { write } from "../command/output.ts";
 import { stopSignal } from "../command/stop-signal.ts";
+import type { LogFormat } from "../server/event-lines.ts";
 import { logMessage } from "../server/log-message.ts";
+import { wranglerFilter } from "./dev-output.ts";
+import { readDeployment } from "./worker-configs.ts";
 import { wranglerPath } from "./wrangler.ts";
 
 export function addDevCommand(program: Command): void {
@@ -17,10 +22,16 @@ export function addDevCommand(program: Command): void {
     .command("dev")
     .description("run the deployment of wrangler.toml on this machine, under Miniflare")
     .option("--http-port <port>", "port of the HTTP API", portOf, 8787)
+    .addOption(logOption())
     .action(runWranglerDev);
 }
 
-function runWranglerDev({ httpPort }: { readonly httpPort: number }): void {
+interface Options {
+  readonly httpPort: number;
+  readonly log?: LogFormat;
+}
+
+function runWranglerDev({ httpPort, log = process.stdout.isTTY ? "text" : "json" }: Options): void {
   const wrangler = wranglerPath();
   const isNew = ensureBootstrapToken(DEV_VARS);
   logMessage(
@@ -32,17 +43,28 @@ function runWranglerDev({ httpPort }: { readonly httpPort: number }): void {
   const args = [wrangler, "dev", "--ip", LOOPBACK, "--port", String(httpPort)];
   // The explorer runs SQL on the controllers without a token.
   const env = { ...process.env, X_LOCAL_EXPLORER: "false", CLOUDFLARE_CF_FETCH_ENABLED: "false" };
-  const stdio: StdioOptions = ["inherit", isJson() ? "pipe" : "inherit", "inherit", "ipc"];
+  const stdio: StdioOptions = ["ignore", "pipe", "pipe", "ipc"];
   const child = withPrivateUmask(() => spawn(process.execPath, args, { env, stdio }));
-  if (child.stdout) createInterface(child.stdout).on("line", logMessage);
+  forward(child.stdout as Readable, log, write);
+  forward(child.stderr as Readable, log, console.error);
   // Wrangler sends one message on this channel, when its server is ready.
-  child.once("message", () => printNextSteps(`http://${LOOPBACK}:${httpPort}`));
-  child.once("exit", (code) => process.exit(child.killed ? 0 : (code ?? 1)));
+  child.once("message", () => void printNextSteps(`http://${LOOPBACK}:${httpPort}`));
+  child.once("close", (code) => process.exit(child.killed ? 0 : (code ?? 1)));
   void stopSignal().then(() => child.kill());
 }
 
+function forward(stream: Readable, format: LogFormat, print: (line: string) => void): void {
+  const filter = wranglerFilter(format);
+  createInterface(stream).on("line", (line) => {
+    const text = filter(line);
+    if (text !== null) print(text);
+  });
+}
+
 /** The request equals the first one of the README. With another id, a reader who sends both would get 409. */
-function printNextSteps(url: string): void {
+async function printNextSteps(origin: string): Promise<void> {
+  const deployment = await readDeployment().catch(() => null);
+  const url = origin + rootPathOf(deployment?.vars);
   const lines = [
     "",
     "To create a cluster, run this in a second terminal, in the same folder:",

@@ -3,17 +3,28 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { accessSync } from "node:fs";
+import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { isJson } from "../command/output.ts";
 
 const NEEDS_WRANGLER =
   "This command needs Wrangler, and a wrangler.toml in the current folder. Run it in a project like examples/cloudflare, or in the top folder of a clone of Quorate with `npm run quorate --`.";
 
-/** The path of Wrangler's script. Throws if it is not installed, or if the current folder has no wrangler.toml. */
+/** The path of Wrangler's script. Throws if it is not installed or cannot run, or if the current folder has no wrangler.toml. */
 export function wranglerPath(): string {
+  const { path, engines } = findWrangler();
+  // Only Wrangler's launcher checks this. Its script and its module crash on an older Node.
+  const oldest = /[\d.]+/.exec(engines.node)?.[0] ?? "";
+  const { node } = process.versions;
+  if (node.localeCompare(oldest, "en", { numeric: true }) >= 0) return path;
+  throw new Error(`Wrangler needs Node ${oldest} or newer; this is Node ${node}.`);
+}
+
+function findWrangler(): { readonly path: string; readonly engines: { readonly node: string } } {
   try {
     accessSync("wrangler.toml");
-    return fileURLToPath(import.meta.resolve("wrangler"));
+    const { engines } = createRequire(import.meta.url)("wrangler/package.json");
+    return { path: fileURLToPath(import.meta.resolve("wrangler")), engines };
   } catch {
     throw new Error(NEEDS_WRANGLER);
   }

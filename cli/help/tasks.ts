@@ -33,6 +33,7 @@ export const FIRST_EXAMPLES = [
 /** Each belongs to the command with which it begins. Every command has one. */
 export const EXAMPLES = `
 quorate start --demo
+quorate start --temporary --http-port 0 --kafka-port 0 --json
 quorate start --processes --data .quorate-processes --release 4.1
 quorate demo silence 12
 quorate demo revive 12

@@ -4,6 +4,7 @@ import { FAULT_TEXTS, faultSentence } from "../../client/sentences/faults.ts";
 import { isEventLine, type LogEvent, parseEvent } from "../../host/output/log-event.ts";
 import { printable } from "../../host/output/table.ts";
 import { logJson } from "../../src/base/log-json.ts";
+import { DEFAULT_CLUSTER } from "../../workers/bindings/cluster-record.ts";
 
 export type LogFormat = "text" | "json";
 
@@ -72,7 +73,26 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
   "tls-warning": ({ listener, reason }) => `listener ${listener}: ${reason}`,
   "certificates-reloaded": ({ listener, store, expiry }) =>
     `listener ${listener} reloaded its ${store}, which is valid until ${expiry}`,
+  "voters-changed": ({ controllerId, voterIds }) =>
+    `controller ${controllerId} has the voters ${String(voterIds).replaceAll(",", ", ")}`,
+  "controller-deleted": ({ controllerId }) => `controller ${controllerId} is deleted`,
+  parked: ({ controllerId }) => `controller ${controllerId} is idle, and parks until it is needed`,
+  woken: ({ controllerId }) => `controller ${controllerId} has woken`,
+  "cluster-changed": clusterSentence,
+  "cluster-delivery-failed": ({ reason }) => `a change has not reached every controller: ${reason}`,
+  "backup-stored": ({ key, sizeBytes }) => `stored the backup ${key} with ${sizeBytes} bytes`,
+  "backup-skipped": ({ key }) => `nothing has changed since the backup ${key}`,
+  "backup-failed": ({ reason }) => `the backup failed: ${reason}`,
+  ready: () => null,
   request: () => null,
+};
+
+/** By the kind of change in the registry. The others concern voters, which have events of their own. */
+const CLUSTER_VERBS: Readonly<Record<string, string>> = {
+  register: "created",
+  update: "changed",
+  delete: "deleted",
+  undelete: "brought back",
 };
 
 const VERBS: Readonly<Record<string, string>> = {
@@ -100,7 +120,9 @@ export function formatLine(line: string, format: LogFormat, receivedAt: Date): s
   const event = parseEvent(line);
   const time = typeof event?.time === "string" ? new Date(event.time) : receivedAt;
   const sentence = event === null ? line : sentenceOf(event);
-  return sentence && `${time.toTimeString().slice(0, 8)} ${printable(sentence)}`;
+  const cluster = event?.cluster ?? DEFAULT_CLUSTER;
+  const prefix = cluster === DEFAULT_CLUSTER ? "" : `[${cluster}] `;
+  return sentence && `${time.toTimeString().slice(0, 8)} ${printable(prefix + sentence)}`;
 }
 
 function sentenceOf(line: LogEvent): string | null {
@@ -119,6 +141,11 @@ function sentenceOf(line: LogEvent): string | null {
   return `${event}: ${Object.entries(fields)
     .map((field) => field.join(" "))
     .join(", ")}`;
+}
+
+function clusterSentence({ cluster, change, state }: LogEvent): string | null {
+  const verb = state === "purged" ? "purged" : CLUSTER_VERBS[String(change)];
+  return verb === undefined ? null : `${verb} the cluster named ${cluster}`;
 }
 
 function peerName({ peerId, address }: LogEvent): string {

@@ -1,14 +1,17 @@
 // `quorate start`: its options, and its end at a signal.
 
-import type { Command } from "commander";
+import { resolve } from "node:path";
+import { type Command, Option } from "commander";
 import { DEMO_DATA } from "../../host/local/demo/demo.ts";
 import { type StartOptions, start } from "../../host/local/start.ts";
+import { temporaryFolder } from "../../host/local/temporary-folder.ts";
+import { writeEvent } from "../../host/output/write-event.ts";
 import {
   DELEGATION_SECRET_PROPERTY,
   secretFromEnvironment,
 } from "../../host/storage/secrets/secret-sources.ts";
 import { killAllWorkerd } from "../../host/workerd/workerd.ts";
-import { addProperty, controllerIdListOf, logOption, portOf } from "../command/arguments.ts";
+import { addProperty, controllerIdListOf, logOption, portOrZeroOf } from "../command/arguments.ts";
 import { openServiceLog, write } from "../command/output.ts";
 import { stopSignal } from "../command/stop-signal.ts";
 import { formatLine, type LogFormat } from "./event-lines.ts";
@@ -24,17 +27,22 @@ export function addStartCommand(program: Command): void {
     .command("start")
     .description("run a quorum of three controllers on this machine")
     .option("--data <folder>", `data folder (default: .quorate, or ${DEMO_DATA} with --demo)`)
+    .addOption(
+      new Option("--temporary", "use a new data folder, and delete it at the end").conflicts(
+        "data",
+      ),
+    )
     .option("--demo", "add three simulated brokers and some topics; needs no Java")
-    .option("--http-port <port>", "port of the HTTP API", portOf, 8080)
+    .option("--http-port <port>", "port of the HTTP API, or 0 for a free one", portOrZeroOf, 8080)
     .option(
       "--kafka-port <port>",
-      "Kafka port of the first controller; the others use the next ports (default: 9093, or that of the existing cluster)",
-      portOf,
+      "Kafka port of the first controller, or 0 for a free one; the others use the next ports (default: 9093, or that of the existing cluster)",
+      portOrZeroOf,
     )
     .option("--cluster-id <id>", "id of a new cluster, any text (default: a random UUID)")
     .option(
       "--controller-ids <id,...>",
-      "node ids of the controllers of a new cluster (default: 1,2,3)",
+      "node ids of the controllers of a new cluster, such as 1 for only one (default: 1,2,3)",
       controllerIdListOf,
     )
     .option(
@@ -61,7 +69,8 @@ export function addStartCommand(program: Command): void {
 }
 
 async function runStart({ property, log, ...options }: Options): Promise<void> {
-  const data = options.data ?? (options.demo ? DEMO_DATA : ".quorate");
+  const temporary = options.temporary ? temporaryFolder() : null;
+  const data = temporary?.path ?? options.data ?? (options.demo ? DEMO_DATA : ".quorate");
   const stopped = stopSignal().then(() => null);
   // With `--log json` the standard output contains nothing but JSON.
   const print = (line: string): void => (log === "json" ? console.error(line) : write(line));
@@ -77,9 +86,14 @@ async function runStart({ property, log, ...options }: Options): Promise<void> {
     stopped,
     start({ ...options, data, properties: property }, print, printEvent),
   ]);
+  if (quorum !== null) {
+    const { baseUrl: url, clusterId, endpoints: controllers } = quorum;
+    writeEvent(printEvent, "ready", { url, clusterId, controllers, data: resolve(data) });
+  }
   const failure = await Promise.race([stopped, quorum?.failed ?? null]);
   if (quorum === null) await killAllWorkerd();
   else await quorum.close();
+  temporary?.remove();
   await serviceLog.flush();
   if (failure !== null) throw new Error(failure);
   process.exit(0);

@@ -476,6 +476,8 @@ export interface KafkaReplicaCounts {
     readonly leaders: number;
     readonly preferred_leaders: number;
     readonly out_of_sync_replicas: number;
+    /** Those of out_of_sync_replicas that a reassignment is adding. */
+    readonly copying_replicas: number;
   }[];
   /** The partitions whose replicas could be spread more evenly over the racks. */
   readonly rack_violations: number;

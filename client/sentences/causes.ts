@@ -10,7 +10,10 @@ const BROKER_ACTIONS = {
     "closed its connections and left the partitions that others can lead",
     "warning",
   ],
-  "hold-ended": ["went silent with all other brokers and was fenced after a delay", "warning"],
+  "hold-ended": [
+    "went silent and was fenced after a delay, as no broker sent heartbeats",
+    "warning",
+  ],
   "fencing-requested": ["was fenced at its own request", "info"],
   fenced: ["was fenced", "warning"],
   "shut-down": ["shut down and was fenced", "info"],

@@ -30,10 +30,21 @@ export function OperationSummary() {
   );
 }
 
-/** The current operation, or else the last one. */
-export function OperationDetails() {
-  // Moves age and stall without a record.
-  const query = useQuery([], loadOperation, { reloadOn: "timer", pauseMs: 2000 });
+/** The current operation, or else the last one. It is polled, because moves age and stall without a record. */
+export function useOperation() {
+  return useQuery([], loadOperation, { reloadOn: "timer", pauseMs: 2000 });
+}
+
+interface OperationProps {
+  readonly query: ReturnType<typeof useOperation>;
+}
+
+/** For the top of a screen that has `OperationDetails` further down. */
+export function RunningProgress({ query: { value: operation } }: OperationProps) {
+  return operation && !hasEnded(operation) ? <Progress operation={operation} /> : null;
+}
+
+export function OperationDetails({ query }: OperationProps) {
   const operation = query.value;
   if (!operation) return <div aria-busy={query.isLoading} />;
   const endedMs = operation.ended_timestamp_ms;
@@ -42,7 +53,7 @@ export function OperationDetails() {
       <Loaded query={query}>
         {() => (
           <>
-            <Progress operation={operation} />
+            {hasEnded(operation) && <Progress operation={operation} />}
             <Facts
               facts={{
                 Started: <Time ms={operation.started_timestamp_ms} isFull />,

@@ -72,6 +72,9 @@ function Racks({
           <i class="following" /> follower
         </span>
         <span>
+          <i class="copying" /> copying
+        </span>
+        <span>
           <i class="lagging" /> out of sync
         </span>
       </p>
@@ -105,18 +108,21 @@ function Racks({
 }
 
 function Bar({ broker, scale }: { broker: BrokerCounts; scale: number }) {
-  const { replicas, leaders, out_of_sync_replicas: lagging } = broker;
+  const { replicas, leaders, out_of_sync_replicas: outOfSync, copying_replicas: copying } = broker;
+  const lagging = outOfSync - copying;
   const width = (count: number) => ({ width: `${(100 * count) / scale}%` });
   return (
     <li>
       <BrokerLink id={broker.broker_id} />
       <span class="replica-bar">
         <i class="leading" style={width(leaders)} />
-        <i class="following" style={width(replicas - leaders - lagging)} />
+        <i class="following" style={width(replicas - leaders - outOfSync)} />
+        <i class="copying" style={width(copying)} />
         <i class="lagging" style={width(lagging)} />
       </span>
       <span>
         {countsText([broker])}
+        {copying > 0 && `, ${grouped(copying)} copying`}
         {lagging > 0 && `, ${grouped(lagging)} out of sync`}
       </span>
     </li>

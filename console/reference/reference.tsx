@@ -5,7 +5,7 @@ import { clusterParameter } from "../../client/http/cluster-path.ts";
 import { Command, curlAt } from "../parts/commands.tsx";
 import { Empty, Heading, Search, Section } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
-import { here, param } from "../state/location.ts";
+import { here, param, ROOT_PATH } from "../state/location.ts";
 import { useQuery } from "../state/query.ts";
 import { api, clusterId, newestOffset } from "../state/session.ts";
 import {
@@ -35,7 +35,7 @@ export function ReferenceScreen() {
     <>
       <Heading title="HTTP API" about="Every operation, with a command for this cluster.">
         <Search name="q" label="Search operations" />
-        <a class="button" href="/openapi.json" target="_blank" rel="noopener">
+        <a class="button" href={`${ROOT_PATH}/openapi.json`} target="_blank" rel="noopener">
           OpenAPI
         </a>
       </Heading>

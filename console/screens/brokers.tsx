@@ -7,7 +7,7 @@ import { Commands, curl, curlRead, kafkaTool, quorate } from "../parts/commands.
 import { HistorySection, useHistory } from "../parts/history-list.tsx";
 import { Empty, Facts, Heading, More, Search, Section, Table } from "../parts/layout.tsx";
 import { Loaded } from "../parts/loaded.tsx";
-import { OperationDetails } from "../parts/operation-progress.tsx";
+import { OperationDetails, RunningProgress, useOperation } from "../parts/operation-progress.tsx";
 import { PartitionTable } from "../parts/partition-table.tsx";
 import { ReplicaChart } from "../parts/replica-chart.tsx";
 import { BrokerLink } from "../parts/text.tsx";
@@ -39,6 +39,7 @@ export function BrokersScreen() {
     async (read) => (read.atOffset === undefined ? (await api().quorum.get(read)).value : null),
     HEARTBEAT_POLL,
   );
+  const operation = useOperation();
   const lagOf = (broker: KafkaBroker) => {
     const lag = brokerNodes({ live: quorum.value ?? null }, [broker])[0]?.lag ?? null;
     return lag === null ? "–" : grouped(lag);
@@ -52,6 +53,7 @@ export function BrokersScreen() {
       >
         <Search name="q" label="Id, rack, host or state" />
       </Heading>
+      <RunningProgress query={operation} />
       <Loaded query={query}>
         {(brokers) => {
           if (brokers.length === 0) return <NoBrokers />;
@@ -83,7 +85,7 @@ export function BrokersScreen() {
           );
         }}
       </Loaded>
-      <OperationDetails />
+      <OperationDetails query={operation} />
       <Commands
         tasks={{
           List: [curlRead("/brokers"), kafkaTool("broker-api-versions", "| grep id:")],

@@ -124,7 +124,9 @@ export function ControllerTable({ quorum }: { quorum: QuorumView }) {
   const tolerance =
     spare > 0
       ? `The quorum survives the loss of ${counted(spare, "controller")}.`
-      : "The loss of one more controller stops the quorum.";
+      : nodes.length === 1
+        ? "The quorum has one controller, and stops without it."
+        : `The loss of one ${nodes.every(({ isHealthy }) => isHealthy) ? "" : "more "}controller stops the quorum.`;
   if (nodes.length === 0)
     return <p class="note">The election before this offset is no longer in the log.</p>;
   return (

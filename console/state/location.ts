@@ -5,15 +5,18 @@ import { computed, signal } from "@preact/signals";
 /** Undefined and empty values remove a parameter. */
 type Params = Readonly<Record<string, string | number | undefined>>;
 
+/** The path below which another Worker serves the deployment; empty by default. */
+export const ROOT_PATH = document.body.dataset.rootPath ?? "";
 /** The list of the clusters of a deployment. The console of each one is below it. */
-export const LIST_PATH = "/clusters";
+export const LIST_PATH = `${ROOT_PATH}/clusters`;
+const firstPath = location.pathname.slice(ROOT_PATH.length);
 
 // These never change: another cluster, or the list, is another page with its own session.
 export const hasRegistry = document.body.hasAttribute("data-has-registry");
-export const isList = /^\/clusters\/?$/.test(location.pathname);
+export const isList = /^\/clusters\/?$/.test(firstPath);
 /** Undefined for the cluster at the root. */
-export const clusterName = /^\/clusters\/([^/]+)/.exec(location.pathname)?.[1];
-const basePath = clusterName === undefined ? "" : `${LIST_PATH}/${clusterName}`;
+export const clusterName = /^\/clusters\/([^/]+)/.exec(firstPath)?.[1];
+const basePath = clusterName === undefined ? ROOT_PATH : `${LIST_PATH}/${clusterName}`;
 /** The base URL of the API for this page. */
 export const baseUrl = location.origin + basePath;
 

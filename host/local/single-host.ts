@@ -8,6 +8,7 @@ import { lostMajorityMessage } from "../workerd/recoveries.ts";
 import { startSingleProcess } from "../workerd/single-process.ts";
 import { DATABASE_MISSING, unsupportedStorageIn } from "../workerd/storage-guard.ts";
 import { Supervisor } from "../workerd/supervisor.ts";
+import { afterThisProcess } from "../workerd/watchdog.ts";
 import type { Host, HostOptions } from "./host.ts";
 import { lostClusterMessage, openCluster } from "./open-cluster.ts";
 
@@ -29,6 +30,7 @@ export async function startSingleHost(options: HostOptions, workerSource?: strin
     bootstrapToken: options.bootstrap?.text,
     lossIfEmpty: isCreated ? DATABASE_MISSING : undefined,
     workerSource,
+    onSpawn: (child) => child.once("exit", afterThisProcess("kill", String(child.pid))),
     onLine: (line) => {
       const refusal = unsupportedStorageIn(line);
       if (refusal === null) options.printOutput(line);

@@ -18,6 +18,8 @@ interface Summary {
   readonly endpoints: readonly ControllerEndpoint[];
   /** Whether each controller is a `quorate controller`. */
   readonly isLaunched: boolean;
+  /** Whether the data is removed after the stop. */
+  readonly isTemporary: boolean;
   /** The duration of the start. */
   readonly seconds: string;
   /** Whether HTTP clients need an access token. */
@@ -53,7 +55,7 @@ export function describeQuorum(summary: Summary, isDemo = false): string[] {
     "",
     `  curl ${isRequired ? '-H "Authorization: Bearer $TOKEN" ' : ""}${baseUrl}${clusterPath(clusterId)}/brokers`,
     "",
-    "Press Ctrl-C to stop. The data is kept.",
+    `Press Ctrl-C to stop. The data is ${summary.isTemporary ? "then deleted" : "kept"}.`,
   ];
 }
 

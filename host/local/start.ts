@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { QuorateClient } from "../../client/quorate-client.ts";
 import { isAuthenticationRequired } from "../../workers/gateway/auth/access.ts";
 import { parseEvent } from "../output/log-event.ts";
-import { checkPortsFree, LOOPBACK } from "../ports.ts";
+import { checkPortsFree, freePortRange, LOOPBACK } from "../ports.ts";
 import { controllerIdsOf, writeControllerIds } from "../storage/data/controller-ids.ts";
 import {
   checkUnknownPort,
@@ -33,7 +33,7 @@ import { DEMO_PROPERTIES } from "./demo/demo-cluster.ts";
 import { DEMO_RACKS } from "./demo/demo-metadata.ts";
 import type { Host } from "./host.ts";
 import { launchControllers } from "./launcher.ts";
-import { lostClusterMessage } from "./open-cluster.ts";
+import { type ControllerEndpoint, lostClusterMessage } from "./open-cluster.ts";
 import { startSingleHost } from "./single-host.ts";
 import { describeQuorum, describeToken } from "./start-output.ts";
 
@@ -75,8 +75,11 @@ export class ControllerOutput {
 /** The options of `quorate start`. */
 export interface StartOptions {
   data: string;
+  /** Whether the caller removes `data` after the stop. */
+  temporary?: boolean;
+  /** 0 for a free one. */
   httpPort: number;
-  /** The Kafka port of the first controller. Default: that of the existing cluster, or 9093. */
+  /** The Kafka port of the first controller; 0 for a free one in a new cluster. Default: that of the existing cluster, or 9093. */
   kafkaPort?: number | undefined;
   /** The id of a new cluster. Default: a random UUID. */
   clusterId?: string | undefined;
@@ -104,6 +107,9 @@ export interface StartOptions {
 export interface RunningQuorum {
   readonly baseUrl: string;
   readonly clusterId: string;
+  readonly endpoints: readonly ControllerEndpoint[];
+  /** See `OpenedCluster`. */
+  readonly accessToken: string | null;
   /** Resolves with the reason when no majority of the controllers can run, or when they reject the properties. */
   readonly failed: Promise<string>;
   close(): Promise<void>;
@@ -133,7 +139,7 @@ export async function start(
   };
   try {
     const data = realpathSync(options.data);
-    const { kafkaPort, endpoints } = await prepare(data, options);
+    const { httpPort, kafkaPort, endpoints } = await prepare(data, options);
     const isRequired = isAuthenticationRequired(localProperties(options.properties));
     if (options.demo && isRequired)
       throw new Error(
@@ -143,6 +149,7 @@ export async function start(
     const hostOptions = {
       ...options,
       data,
+      httpPort,
       lockDescriptor: lock.descriptor,
       controllers: endpoints,
       properties: { ...(options.demo && DEMO_PROPERTIES), ...options.properties },
@@ -155,8 +162,7 @@ export async function start(
       ? await launchControllers(hostOptions, options.program ?? String(process.argv[1]))
       : await startSingleHost(hostOptions, options.workerSource);
     const { baseUrl, failed } = host;
-    const cluster = await host.open();
-    const { clusterId, isNew } = cluster;
+    const { clusterId, isNew, accessToken } = await host.open();
     const client = new QuorateClient({ url: baseUrl, clusterId });
     if (isNew) writeCreatedPort(data, kafkaPort);
     else {
@@ -167,21 +173,14 @@ export async function start(
     recordProtection(data, options.properties);
     if (options.demo) closeDemo = await startDemo(client, data);
     const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
-    const summary = {
-      data,
-      baseUrl,
-      clusterId,
-      isNew,
-      endpoints,
-      isLaunched: options.processes,
-      seconds,
-      isRequired,
-    };
+    const mode = { isLaunched: options.processes, isTemporary: options.temporary === true };
+    const summary = { data, baseUrl, clusterId, isNew, endpoints, seconds, isRequired, ...mode };
     for (const line of describeQuorum(summary, options.demo)) print(line);
-    for (const line of describeToken(cluster.accessToken, summary)) print(line);
+    for (const line of describeToken(accessToken, summary)) print(line);
     bootstrap?.remove();
     output.release();
-    return { baseUrl, clusterId, failed: Promise.race([failed, output.rejected]), close };
+    const ended = Promise.race([failed, output.rejected]);
+    return { baseUrl, clusterId, endpoints, accessToken, failed: ended, close };
   } catch (error) {
     output.release();
     await close();
@@ -189,7 +188,7 @@ export async function start(
   }
 }
 
-/** Prepares a locked data folder, and returns the endpoints of its controllers. */
+/** Prepares a locked data folder, and returns its ports. */
 async function prepare(data: string, options: StartOptions) {
   completeReplacement(data);
   const problem = formerVoterProblem(data);
@@ -204,12 +203,15 @@ async function prepare(data: string, options: StartOptions) {
   }
   checkLayout(data, options.processes);
   checkProtection(data, options.properties);
-  const kafkaPort = choosePort(data, options.kafkaPort);
   const ids = chooseIds(data, options);
+  const kafkaPort =
+    options.kafkaPort === 0
+      ? (readCreatedPort(data) ?? (await freePortRange(ids.length)))
+      : choosePort(data, options.kafkaPort);
   const endpoints = ids.map((id, index) => ({ id, host: LOOPBACK, port: kafkaPort + index }));
-  const httpPorts = options.processes
-    ? ids.map((_, index) => options.httpPort + index)
-    : [options.httpPort];
+  const httpCount = options.processes ? ids.length : 1;
+  const httpPort = options.httpPort || (await freePortRange(httpCount));
+  const httpPorts = Array.from({ length: httpCount }, (_, index) => httpPort + index);
   const httpAdvice = "Use --http-port for another port.";
   const kafkaAdvice =
     readCreatedPort(data) === null
@@ -220,7 +222,7 @@ async function prepare(data: string, options: StartOptions) {
     ...endpoints.map(({ port }) => ({ port, advice: kafkaAdvice })),
   ]);
   if (ids.join() !== controllerIdsOf(data).join()) writeControllerIds(data, ids);
-  return { kafkaPort, endpoints };
+  return { httpPort, kafkaPort, endpoints };
 }
 
 /** Throws if the data folder has had a cluster that this start cannot continue. */

@@ -3,19 +3,17 @@
 import { NOT_SERVED, QuorateError } from "../../client/http/quorate-error.ts";
 import { isBrokerPrincipal } from "../../src/controller/authorization/broker-principal.ts";
 import { NOT_LOCAL_CLIENT } from "../../workers/gateway/http/front-headers.ts";
+import { NO_USABLE_BROKER } from "../../workers/gateway/http/kafka-error.ts";
 import { printable } from "./table.ts";
 
 export const UNKNOWN_TOPIC = 40403;
-/** Kafka's text speaks of a server that does not host it. */
-const UNKNOWN_TOPIC_TEXT = "Unknown topic or partition. See `quorate topic list`.";
 
 /** `principal` is that of the access token, if it is known. */
 export function explain(error: unknown, principal = ""): string {
   if (!(error instanceof QuorateError)) {
     return printable(error instanceof Error ? error.message : String(error));
   }
-  const message = error.reason === "unknown-topic" ? UNKNOWN_TOPIC_TEXT : error.message;
-  const parts = [printable(message).replace(/(?<![.?])$/, ".")];
+  const parts = [printable(error.message).replace(/(?<![.?])$/, ".")];
   if (error.isOutcomeUnknown) {
     parts.push("The change may have been applied. Check before retrying.");
   }
@@ -46,9 +44,9 @@ function adviceFor(
         "Is a quorum running there? Use --url for another address, or for several with commas."
       );
     case 400:
-      // The text is Apache's. Kafka's protocol has one error code for this and for an invalid replication factor.
-      return message.includes("All brokers are currently fenced")
-        ? "The cluster has no broker that can take a replica. Start one, and retry when `quorate broker list` shows it as active."
+      // Kafka's protocol has one error code for this and for an invalid replication factor.
+      return message === NO_USABLE_BROKER
+        ? "Start a broker, and retry when `quorate broker list` shows it as active."
         : null;
     case 401:
       if (reason === "not-an-access-token")
@@ -61,6 +59,8 @@ function adviceFor(
       if (isBrokerPrincipal(principal))
         return `The token of ${printable(principal)} is for bridges, and has only the permissions of a broker. Pass the token of an administrator with --token-file or QUORATE_TOKEN.`;
       return "Use an access token with this permission (--token-file or QUORATE_TOKEN).";
+    case 404:
+      return reason === "unknown-topic" ? "See `quorate topic list`." : null;
     case 429:
       return `Retry in ${Math.ceil((retryAfterMs ?? 1000) / 1000)} s.`;
     case 503:

@@ -1,5 +1,6 @@
 // All controllers in one workerd process, with the same layout of Durable Objects as on Cloudflare.
 
+import type { ChildProcess } from "node:child_process";
 import { resolve } from "node:path";
 import { builtWorker } from "#worker";
 import { LOOPBACK, wake } from "../ports.ts";
@@ -25,6 +26,8 @@ interface SingleProcessOptions {
   bootstrapToken?: string | undefined;
   /** The source of a Worker to run in place of Quorate's, for tests. */
   workerSource?: string | undefined;
+  /** Called with each new process, before it listens. */
+  onSpawn?: (child: ChildProcess) => void;
   /** Receives each line that the process prints. */
   onLine?: (line: string) => void;
   /** Called when the controllers with damaged storage are too many to recover. */

@@ -31,11 +31,13 @@ test("the page draws the replicas of each broker and rack, and follows a decommi
   expect(await texts(page, "[data-label='Moving partition']")).toEqual(
     moves.map((move) => `${move.topic_name}/${move.partition_id}`),
   );
-  await expect.poll(bars).toContain("broker 14 5 replicas, 0 leaders, 5 out of sync");
+  await expect.poll(bars).toContain("broker 14 5 replicas, 0 leaders, 5 copying");
   await expectAccessible(page, "operation");
   await page.setViewportSize({ ...PHONE, height: 2000 });
   await page.emulateMedia({ colorScheme: "dark" });
   await expectAccessible(page, "operation-phone");
+  const progress = (await page.locator("progress").boundingBox())!;
+  expect(progress.y + progress.height).toBeLessThan(PHONE.height);
 
   await operations.setRate(0);
   await operations.resume();

@@ -2,7 +2,16 @@
 
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, globSync, lstatSync, mkdirSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  globSync,
+  lstatSync,
+  mkdirSync,
+  readdirSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
@@ -25,6 +34,19 @@ const error: unknown = await client.topics.get("absent").catch((cause) => cause)
 console.log(topic.topic_name, error instanceof QuorateError && error.status);
 `;
 
+const TEST_PROGRAM = `
+import { QuorateError } from "quorate/client";
+import { startQuorum } from "quorate/testing";
+
+const { client, brokerIds, stop } = await startQuorum({ brokers: 2 });
+// @ts-expect-error The types are not \`any\`.
+client.no_such_field;
+await client.topics.create({ topic_name: "orders", replication_factor: 2 });
+const error: unknown = await client.topics.get("absent").catch((cause) => cause);
+console.log(brokerIds.join(), error instanceof QuorateError && error.status);
+await stop();
+`;
+
 const browser = checkedBrowser();
 const folder = makeTestFolder("package");
 const cwd = join(folder.path, "project");
@@ -41,6 +63,14 @@ const env: NodeJS.ProcessEnv = {
 
 function run(command: string, args: readonly string[], variables: NodeJS.ProcessEnv = {}) {
   return promisify(execFile)(command, args, { cwd, env: { ...env, ...variables } });
+}
+
+/** Writes and type-checks a TypeScript module, which becomes the file `<name>.mjs`. */
+async function compile(name: string, source: string): Promise<void> {
+  writeFileSync(join(cwd, `${name}.mts`), source);
+  const options = ["--strict", "--skipLibCheck", "false", "--module", "nodenext"];
+  const tsc = join(ROOT, "node_modules/typescript/bin/tsc");
+  await run(process.execPath, [tsc, ...options, "--target", "es2022", `${name}.mts`]);
 }
 
 /** Every file and folder below node_modules. A write changes `ctimeMs`. */
@@ -113,13 +143,39 @@ test("the demo serves the console and a typed program, also runs with --processe
     "--data=launched",
     `--kafka-port=${await freeTriple()}`,
   ]);
-  writeFileSync(join(cwd, "program.mts"), PROGRAM.replace("<url>", processes.url));
-  const options = ["--strict", "--skipLibCheck", "false", "--module", "nodenext"];
-  const tsc = join(ROOT, "node_modules/typescript/bin/tsc");
-  await run(process.execPath, [tsc, ...options, "--target", "es2022", "program.mts"]);
+  await compile("program", PROGRAM.replace("<url>", processes.url));
   expect((await run("node", ["program.mjs"])).stdout).toBe("orders 404\n");
   await processes.stop();
   expect(installedEntries()).toEqual(before);
+});
+
+test("a typed program with quorate/testing ends by itself after stop, and leaves no data", async () => {
+  await compile("testing", TEST_PROGRAM);
+  const temporary = join(folder.path, "temporary");
+  mkdirSync(temporary);
+  const output = await run("node", ["testing.mjs"], { TMPDIR: temporary });
+  expect(output).toEqual({ stdout: "11,12 404\n", stderr: "" });
+  expect(readdirSync(temporary)).toEqual([]);
+});
+
+test("quorate dev names the Node that Wrangler needs", async () => {
+  const project = join(folder.path, "with-wrangler");
+  cpSync(join(installed, "quorate"), join(project, "node_modules/quorate"), { recursive: true });
+  symlinkSync(join(installed, "workerd"), join(project, "node_modules/workerd"));
+  mkdirSync(join(project, "node_modules/wrangler"));
+  const files = {
+    "wrangler.toml": "",
+    "node_modules/wrangler/index.js": "",
+    "node_modules/wrangler/package.json": '{"engines":{"node":">=100.1.0"}}',
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(project, name), text);
+  const args = ["node_modules/quorate/cli/bin.js", "dev"];
+  await expect(promisify(execFile)("node", args, { cwd: project, env })).rejects.toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(
+      /^Wrangler needs Node 100\.1\.0 or newer; this is Node [\d.]+\.\n$/,
+    ),
+  });
 });
 
 test.each([

@@ -1,10 +1,10 @@
-// Builds the content of the npm package: the command, the Worker with its console, the client, and the bridge as one file.
+// Builds the content of the npm package: the command, the Worker with its console, the client, `quorate/testing`, and the bridge as one file.
 
 import { execFileSync } from "node:child_process";
-import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type BuildOptions, build } from "esbuild";
+import { type BuildOptions, build, type Plugin } from "esbuild";
 import { builtWorker } from "./worker.ts";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
@@ -43,9 +43,10 @@ export async function buildPackage(): Promise<void> {
   await Promise.all([buildRuntime(dist), buildBridge(join(dist, "quorate-bridge.cjs"))]);
   writeFileSync(join(dist, "licenses.txt"), BUNDLED_LIBRARIES.map(licenseOf).join("\n"));
   await buildClient(dist);
+  writeDeclarations(dist);
 }
 
-/** Writes the client as one file that includes its libraries, and the declarations of its types. */
+/** Writes the client as one file that includes its libraries. */
 async function buildClient(dist: string): Promise<void> {
   await build({
     absWorkingDir: ROOT,
@@ -55,11 +56,28 @@ async function buildClient(dist: string): Promise<void> {
     format: "esm",
     target: "es2022",
   });
-  const tsc = join(ROOT, "node_modules/typescript/bin/tsc");
-  execFileSync(process.execPath, [tsc, "-p", join(ROOT, "tools/build/tsconfig.client.json")], {
-    stdio: "inherit",
-  });
 }
+
+function writeDeclarations(dist: string): void {
+  const tsc = join(ROOT, "node_modules/typescript/bin/tsc");
+  for (const name of ["client", "testing"]) {
+    const config = join(ROOT, `tools/build/tsconfig.${name}.json`);
+    execFileSync(process.execPath, [tsc, "-p", config], { stdio: "inherit" });
+  }
+  copyFileSync(join(ROOT, "workers/bindings/worker.d.ts"), join(dist, "worker.d.ts"));
+}
+
+/** The client of `quorate/testing` must throw the `QuorateError` of `quorate/client`, not that of a copy. */
+const sharedClient: Plugin = {
+  name: "shared-client",
+  setup(bundle) {
+    bundle.onResolve({ filter: /\/quorate-client\.ts$/ }, ({ importer }) =>
+      importer.endsWith("testing.ts")
+        ? { path: "./client/quorate-client.js", external: true }
+        : null,
+    );
+  },
+};
 
 /** Writes the command, `main.js`, the Worker that it runs, and the health check of the image. */
 export async function buildRuntime(dist: string): Promise<void> {
@@ -83,6 +101,7 @@ async function buildCommand(dist: string): Promise<void> {
     ...FOR_NODE,
     entryPoints: [
       "cli/main.ts",
+      "host/local/testing.ts",
       "host/network/front/http-thread.ts",
       "host/network/tls/store-thread.ts",
     ],
@@ -92,6 +111,7 @@ async function buildCommand(dist: string): Promise<void> {
     // In a single file, every command would import node:sqlite.
     splitting: true,
     conditions: ["quorate-package"],
+    plugins: [sharedClient],
     // jks-js loads node-rsa only on Node 10.
     external: ["wrangler", "node-rsa"],
     // `ws` and the readers of key stores are CommonJS and require modules of Node.

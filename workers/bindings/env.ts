@@ -1,8 +1,9 @@
 // The bindings of the Worker. By default all controllers are Durable Objects of this Worker; CONTROLLER_<id> binds one of another
-// Worker. The variables of the local hosts are in `host.ts`.
+// Worker. The documented bindings are in `worker.d.ts`, and the variables of the local hosts in `host.ts`.
 
 import type { ClusterRecord } from "./cluster-record.ts";
 import { isCloudflare } from "./host.ts";
+import type { QuorateEnv } from "./worker.d.ts";
 
 /** The cluster to which bindings are restricted (`cluster-env.ts`). */
 export interface ClusterScope {
@@ -14,33 +15,13 @@ export interface ClusterScope {
   isStale: boolean;
 }
 
-export interface Env {
-  /** The registry of the clusters. Absent on local hosts, which have one cluster. */
-  REGISTRY?: DurableObjectNamespace;
+/** Local hosts have one cluster, and no REGISTRY. */
+export interface Env extends Partial<QuorateEnv> {
   /** No binding: `clusterEnv` adds it. */
   CLUSTER?: ClusterScope;
-  /** For how long a deleted cluster can be brought back. Default: 7 days. */
-  DELETION_GRACE_SECONDS?: string;
-  CONTROLLER?: DurableObjectNamespace;
   [controller: `CONTROLLER_${number}`]: DurableObjectNamespace;
-  /** Cloudflare's location hints in the order of the controller ids, separated by commas. */
-  CONTROLLER_LOCATIONS?: string;
-  /** Receives the scheduled backups. */
-  BACKUPS?: R2Bucket;
-  /** The number of scheduled backups to keep. Default: 168. */
-  BACKUP_COUNT?: string;
-  /** The number of the first voters. Default: 3. */
-  CONTROLLER_COUNT?: string;
-  /** Their node ids, separated by commas. Replaces CONTROLLER_COUNT, which stands for the ids from 1 upwards. */
-  CONTROLLER_IDS?: string;
-  /** Kafka properties (`server.properties`) for all controllers. */
-  CONTROLLER_PROPERTIES?: Record<string, string>;
   /** More properties, as a JSON object that may contain secrets. The gateway does not read them. */
   SECRET_PROPERTIES?: string;
-  /** `delegation.token.secret.key`, as a secret of the Worker. */
-  DELEGATION_TOKEN_SECRET_KEY?: string;
-  /** The secret that authorizes the creation and the management of clusters while authentication is required. At least 32 characters. */
-  BOOTSTRAP_TOKEN?: string;
 }
 
 /** The props of a socket for Kafka connections. They come from the configuration of workerd, so no client can set them. */

@@ -33,5 +33,11 @@ export type LifecycleReply =
   | { readonly kind: "held" }
   | { readonly kind: "refused"; readonly message: string };
 
+/**
+ * Begins the reason of an abort that is no failure. Only an abort ends all sockets, timers and calls of an object, and the runtime
+ * reports each abort as an uncaught error.
+ */
+export const EXPECTED_RESTART = "Expected restart";
+
 /** Longer than a gateway tries to add the directory that it has got from "create". It must not be deleted meanwhile. */
 export const HOLD_MS = 10_000;

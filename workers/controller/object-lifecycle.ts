@@ -11,7 +11,12 @@ import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import { clusterField, clusterKeyOf, type Env } from "../bindings/env.ts";
 import { hostOf, isCloudflare } from "../bindings/host.ts";
 import { forgetHostFaults } from "../bindings/host-faults.ts";
-import { HOLD_MS, type LifecycleReply, type LifecycleRequest } from "../bindings/lifecycle.ts";
+import {
+  EXPECTED_RESTART,
+  HOLD_MS,
+  type LifecycleReply,
+  type LifecycleRequest,
+} from "../bindings/lifecycle.ts";
 import { placementOf } from "../bindings/placement.ts";
 import { learnVoters, type WithView } from "../bindings/voter-view.ts";
 import { findAddedControllers, listAsAdded } from "./added-controllers.ts";
@@ -155,7 +160,8 @@ export class ObjectLifecycle {
         controllerId: this.#controllerId,
         ...clusterField(this.#env),
       });
-      if (this.#runtime !== null) this.#ctx.abort(`controller ${this.#controllerId} is deleted`);
+      if (this.#runtime !== null)
+        this.#ctx.abort(`${EXPECTED_RESTART}: controller ${this.#controllerId} is deleted`);
     });
     return { kind: "deleted", hadStorage: true };
   }

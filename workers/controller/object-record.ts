@@ -6,6 +6,7 @@ import { clusterKeyOfName, controllerIdOfName } from "../bindings/controller-stu
 import type { Env } from "../bindings/env.ts";
 import { isCloudflare } from "../bindings/host.ts";
 import { forgetHostFaults } from "../bindings/host-faults.ts";
+import { EXPECTED_RESTART } from "../bindings/lifecycle.ts";
 
 /** The bindings of the object's controller. Null if it must not run: its cluster is deleted, or the registry has not created it. */
 export function objectEnv(ctx: DurableObjectState, env: Env): Env | null {
@@ -36,7 +37,6 @@ export async function storeRecord(
     if (!hasStarted || (isSame && record.state === "active")) return;
     await storage.sync();
     forgetHostFaults(controllerIdOfName(id.name), record.key);
-    // The runtime logs the reason as an uncaught error.
-    ctx.abort(`Expected restart: cluster ${record.name} was changed or deleted`);
+    ctx.abort(`${EXPECTED_RESTART}: cluster ${record.name} was changed or deleted`);
   });
 }

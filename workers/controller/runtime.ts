@@ -31,6 +31,7 @@ import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import { clusterField, clusterKeyOf, controllerProperties, type Env } from "../bindings/env.ts";
 import { hostOf, isCloudflare, localStorageOf } from "../bindings/host.ts";
 import { type HostFaults, hostFaultsOf } from "../bindings/host-faults.ts";
+import { EXPECTED_RESTART } from "../bindings/lifecycle.ts";
 import { readClock } from "../bindings/system-clock.ts";
 import { learnVoters, type VoterView, viewOf } from "../bindings/voter-view.ts";
 import { type Connection, Connections } from "./connections.ts";
@@ -417,7 +418,7 @@ export class Runtime implements ConnectionHandler {
     this.#deadline.close();
     this.#peers.close();
     this.#connections.closeAll("the controller parks");
-    this.#calls.close("the controller parks");
+    this.#calls.close(`${EXPECTED_RESTART}: the controller parks`);
     this.#options.onParked(state);
   }
 

@@ -9,7 +9,7 @@ import { newLimitCounts } from "../../src/limits/limit-counts.ts";
 import { realTimers, type Timers } from "../bindings/timers.ts";
 import { type Access, CLOUDFLARE_ADDRESS_HEADER } from "./auth/access.ts";
 import { type BoundCluster, ClusterBindings } from "./cluster-bindings.ts";
-import { basePathOf, clusterNameOf } from "./http/base-path.ts";
+import { basePathOf, clusterNameOf, rootPathOf } from "./http/base-path.ts";
 import { errorBody, HttpError, notFound } from "./http/kafka-error.ts";
 import { Transfers } from "./http/transfers.ts";
 import { identify, identifyCreator } from "./middleware/identify.ts";
@@ -22,6 +22,7 @@ import { DEFAULT_CALL_LIMITS, type LeaderCallLimits } from "./quorum/leader-clie
 import { QuorumClient } from "./quorum/quorum-client.ts";
 import { RequestState } from "./quorum/request-state.ts";
 import { ROUTES } from "./route-table.ts";
+import { CLUSTERS } from "./routing/cluster-path.ts";
 import type { GatewayContext, GatewayVariables, Middleware } from "./routing/gateway-context.ts";
 import { honoPaths, type Route } from "./routing/route.ts";
 import { handlerOf } from "./routing/route-handler.ts";
@@ -38,6 +39,8 @@ interface AppOptions<E> {
   readonly routes?: readonly Route[];
   /** Set where each cluster has bindings of its own, and a base path. Returns its name, if it exists. */
   readonly clusterOf?: (env: E) => string | undefined;
+  /** Returns a sentence to add to the message of an error, or null. */
+  readonly adviceFor?: (error: HttpError, context: GatewayContext) => string | null;
 }
 
 const DEFAULT_ACCESS: Access = {
@@ -45,8 +48,6 @@ const DEFAULT_ACCESS: Access = {
   bootstrapToken: null,
   addressHeader: CLOUDFLARE_ADDRESS_HEADER,
 };
-
-const UNKNOWN_PATH = "The API has no such path. Open /docs in a browser for the list of paths.";
 
 export type Gateway = Hono<{ Variables: GatewayVariables }>;
 
@@ -76,8 +77,12 @@ export function createApp<E extends object>(
       );
     app.on("ALL", paths, recordAs(path), refuseMethod(allowedMethods(ofPath)));
   }
-  app.notFound((context) => errorResponse(notFound(UNKNOWN_PATH), context));
-  app.onError(errorResponse);
+  app.notFound((context) => errorResponse(unknownPath(context), context));
+  app.onError((error, context) => {
+    const advice = error instanceof HttpError ? options.adviceFor?.(error, context) : null;
+    if (advice) error.message += ` ${advice}`;
+    return errorResponse(error, context);
+  });
   return app;
 }
 
@@ -132,6 +137,13 @@ function setCluster(context: GatewayContext, bound: BoundCluster): void {
   context.set("metrics", bound.metrics);
   context.set("faultObserver", bound.faultObserver);
   context.set("quorumClient", new QuorumClient(bound, context.get("request")));
+}
+
+function unknownPath(context: GatewayContext): HttpError {
+  const base = rootPathOf(context.env) + context.get("request").basePath;
+  return notFound(
+    `The API has no such path. Topics and brokers are below ${base}${CLUSTERS}/<cluster id>. Open ${base}/docs in a browser for the list of paths.`,
+  );
 }
 
 function refuseMethod(allow: string): Middleware {

@@ -11,7 +11,7 @@ import { KafkaClient } from "./kafka-client.ts";
 
 export interface DemoBrokerOptions {
   readonly brokerId: number;
-  readonly rack: string;
+  readonly rack: string | null;
   readonly clusterId: string;
   readonly controllerPorts: readonly number[];
   /** While this is true the broker sends nothing. */

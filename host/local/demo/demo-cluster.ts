@@ -1,9 +1,9 @@
-// The cluster of `quorate start --demo`: simulated brokers, whose replicas catch up as soon as they are active, or at the rate of an operation.
+// The cluster of `quorate start --demo` and of `quorate/testing`: simulated brokers, whose replicas catch up as soon as they are active, or at the rate of an operation.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { KafkaPartition, QuorateClient } from "../../../client/quorate-client.ts";
 import { DemoBroker } from "./demo-broker.ts";
-import { createDemoMetadata, DEMO_RACKS } from "./demo-metadata.ts";
+import { createDemoMetadata } from "./demo-metadata.ts";
 
 /** Shorter than Kafka's defaults, so that a failure and its repair are quick to watch. */
 export const DEMO_PROPERTIES = {
@@ -28,11 +28,15 @@ export class DemoCluster {
     this.#client = client;
   }
 
-  /** Joins the brokers, and fills a cluster that has no topics. Call `close` also if this throws. */
-  async start(isSilent: (brokerId: number) => boolean): Promise<void> {
+  /** Joins the brokers in `racks`. With `addsTopics` it fills a cluster that has none. Call `close` also if this throws. */
+  async start(
+    racks: ReadonlyMap<number, string | null>,
+    isSilent: (brokerId: number) => boolean,
+    addsTopics: boolean,
+  ): Promise<void> {
     const { cluster_id: clusterId, endpoints } = (await this.#client.quorum.get()).value;
     const controllerPorts = endpoints.map(({ port }) => port);
-    for (const [brokerId, rack] of DEMO_RACKS) {
+    for (const [brokerId, rack] of racks) {
       const broker = new DemoBroker({
         brokerId,
         rack,
@@ -49,13 +53,18 @@ export class DemoCluster {
       await sleep(POLL_MS)
     ) {
       if (performance.now() > endMs)
-        throw new Error("The brokers of the demo cannot join. Use an empty folder for --data.");
+        throw new Error(
+          `The simulated brokers cannot join.${addsTopics ? " Use an empty folder for --data." : ""}`,
+        );
     }
-    if ((await this.#client.topics.list({ pageSize: 1 }).first()).value.data.length === 0) {
+    if (
+      addsTopics &&
+      (await this.#client.topics.list({ pageSize: 1 }).first()).value.data.length === 0
+    ) {
       await createDemoMetadata(this.#client, (partition) => this.#alterIsrs([partition]));
       await this.#expandIsrs();
     }
-    this.#loops.push(this.#replicate());
+    if (racks.size > 0) this.#loops.push(this.#replicate());
   }
 
   async close(): Promise<void> {
@@ -68,7 +77,9 @@ export class DemoCluster {
   }
 
   async #replicate(): Promise<void> {
-    for (let handled = ""; !this.#stop.signal.aborted; await sleep(CATCH_UP_MS)) {
+    const { signal } = this.#stop;
+    const pause = () => sleep(CATCH_UP_MS, undefined, { signal }).catch(() => undefined);
+    for (let handled = ""; !signal.aborted; await pause()) {
       const state = [...this.#brokers.values()]
         .map(({ endOffset, isActive }) => isActive && endOffset)
         .join();

@@ -30,7 +30,7 @@ export async function startDemo(client: QuorateClient, data: string): Promise<()
   for (const id of SPARE_BROKER_IDS)
     setSilent(data, id, !brokers.some(({ broker_id }) => broker_id === id));
   try {
-    await cluster.start((brokerId) => existsSync(join(folder, String(brokerId))));
+    await cluster.start(DEMO_RACKS, (brokerId) => existsSync(join(folder, String(brokerId))), true);
   } catch (error) {
     await close();
     throw error;

@@ -15,6 +15,7 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { isMainThread } from "node:worker_threads";
 
 export const FILE_MODE = 0o600;
 export const FOLDER_MODE = 0o700;
@@ -78,6 +79,8 @@ export function makePrivate(path: string): void {
 
 /** Calls `create`. Files and sockets that it creates at once are private, and so are those of a process that it starts. */
 export function withPrivateUmask<T>(create: () => T): T {
+  // A thread, as of a test runner with `quorate/testing`, cannot set the mask. The private data folder protects its files.
+  if (!isMainThread) return create();
   const previous = process.umask(UMASK);
   try {
     return create();

@@ -76,6 +76,8 @@ export interface ReplicaCounts {
   leaders: number;
   preferredLeaders: number;
   outOfSyncReplicas: number;
+  /** Those of `outOfSyncReplicas` that a reassignment is adding. */
+  copyingReplicas: number;
 }
 
 export interface NamedRisk extends Omit<StopRisk, "minIsr">, NamedPartition {

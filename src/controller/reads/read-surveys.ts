@@ -61,12 +61,15 @@ export const surveyReads = {
             leaders: 0,
             preferredLeaders: 0,
             outOfSyncReplicas: 0,
+            copyingReplicas: 0,
           };
           if (counts.replicas === 0) byId.set(brokerId, counts);
           counts.replicas += 1;
           counts.leaders += Number(brokerId === partition.leader);
           counts.preferredLeaders += Number(brokerId === partition.replicas[0]);
-          counts.outOfSyncReplicas += Number(!partition.isr.includes(brokerId));
+          if (partition.isr.includes(brokerId)) continue;
+          counts.outOfSyncReplicas += 1;
+          counts.copyingReplicas += Number(partition.addingReplicas.includes(brokerId));
         }
       });
       return { brokers: [...byId.values()], rackViolations, next };

@@ -53,6 +53,6 @@ test("creating a topic without brokers says to start one", async () => {
   expect(await run("topic create orders")).toEqual([
     65,
     "",
-    "Unable to replicate the partition 1 time(s): All brokers are currently fenced, or have all their log directories cordoned. The cluster has no broker that can take a replica. Start one, and retry when `quorate broker list` shows it as active.",
+    "No broker can take a replica: none is active, or all their log directories are cordoned. Start a broker, and retry when `quorate broker list` shows it as active.",
   ]);
 });

@@ -7,9 +7,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { expect, onTestFinished, test } from "vitest";
+import { workerdProcessesOf } from "../../../host/storage/data/data-lock.ts";
 import { runningProcesses } from "../../../host/storage/data/running-processes.ts";
 import { MAIN } from "../../harness/command.ts";
 import { freeTriple } from "../../support/free-triple.ts";
+
+const ENDED_CONTROLLERS = "Ended the controllers of an earlier start that was killed.";
 
 test("quorate start ends when the shell of its npm script has ended", async () => {
   const data = mkdtempSync(join(tmpdir(), "quorate-killed-"));
@@ -52,11 +55,11 @@ function controllerCount(folder: string): number {
 }
 
 test.each([
-  { mode: [], leftCount: 1, signal: "SIGTERM" },
-  { mode: ["--processes"], leftCount: 0, signal: "SIGINT" },
+  { mode: [], signal: "SIGTERM" },
+  { mode: ["--processes"], signal: "SIGINT" },
 ] as const)(
-  "quorate start $mode continues after SIGKILL, and exits with status 0 after $signal",
-  async ({ mode, leftCount, signal }) => {
+  "quorate start $mode leaves no controller after SIGKILL, continues, and exits with status 0 after $signal",
+  async ({ mode, signal }) => {
     const data = mkdtempSync(join(tmpdir(), "quorate-killed-"));
     onTestFinished(() => rmSync(data, { recursive: true, maxRetries: 10 }));
     const ports = [await freeTriple(), await freeTriple()].map(String) as [string, string];
@@ -64,14 +67,30 @@ test.each([
     const killed = await runStart(options);
     killed.command.kill("SIGKILL");
     await once(killed.command, "exit");
-    await expect.poll(() => controllerCount(data)).toBe(leftCount);
+    await expect.poll(() => controllerCount(data)).toBe(0);
     const next = await runStart(options);
-    expect(next.lines.includes("Ended the controllers of an earlier start that was killed.")).toBe(
-      leftCount > 0,
-    );
+    expect(next.lines).not.toContain(ENDED_CONTROLLERS);
     expect(next.clusterId).toBe(killed.clusterId);
     next.command.kill(signal);
     expect(await once(next.command, "exit")).toEqual([0, null]);
     expect(controllerCount(data)).toBe(0);
   },
 );
+
+test("quorate start ends the controllers of a start that was killed together with its watchdog", async () => {
+  const data = mkdtempSync(join(tmpdir(), "quorate-killed-"));
+  onTestFinished(() => rmSync(data, { recursive: true, maxRetries: 10 }));
+  const options = ["--data", data, "--http-port", "0", "--kafka-port", "0"];
+  const killed = await runStart(options);
+  const name = `quorate-watchdog ${workerdProcessesOf(data)[0]!.pid}`;
+  process.kill(runningProcesses().find(({ command }) => command.endsWith(name))!.pid, "SIGKILL");
+  killed.command.kill("SIGKILL");
+  await once(killed.command, "exit");
+  expect(controllerCount(data)).toBe(1);
+  const next = await runStart(options);
+  expect(next.lines).toContain(ENDED_CONTROLLERS);
+  expect(next.clusterId).toBe(killed.clusterId);
+  next.command.kill("SIGTERM");
+  await once(next.command, "exit");
+  expect(controllerCount(data)).toBe(0);
+});

@@ -124,7 +124,7 @@ test("topics and configs are created, changed and deleted", async () => {
     66,
     "",
     {
-      message: expect.stringMatching(/^Unknown topic or partition\./),
+      message: expect.stringMatching(/^The topic does not exist\./),
       exit_status: 66,
       error_code: 40403,
       request_id: expect.any(String),

@@ -11,7 +11,7 @@ test.each([
   ["fencing-deferred", "closed its connections and left the partitions that others can lead", GONE],
   [
     "hold-ended",
-    "went silent with all other brokers and was fenced after a delay",
+    "went silent and was fenced after a delay, as no broker sent heartbeats",
     "the controller received no heartbeat from it for 20 s",
   ],
 ])("the cause %s names what happened to the broker, and why", (reason, action, why) => {

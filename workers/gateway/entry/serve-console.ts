@@ -1,6 +1,7 @@
 /** Serves the files of the web console. They contain no data of the cluster, so they need no authentication. */
 
 import type { Env } from "../../bindings/env.ts";
+import { rootPathOf } from "../http/base-path.ts";
 import { SECURITY_HEADERS } from "../http/security-headers.ts";
 import { PublicFile } from "../routing/public-file.ts";
 
@@ -35,14 +36,28 @@ export function consoleOf(
       new PublicFile(() => text, headersOf(path)),
     ]),
   );
-  const markedPage = () => texts["/"]?.replace("<body>", "<body data-has-registry>") ?? "";
-  const deploymentPage = new PublicFile(markedPage, headersOf("/"));
-  return ({ url, method }, { REGISTRY: registry }) => {
+  let deploymentPage: PublicFile | undefined;
+  return ({ url, method, headers }, env) => {
+    const { REGISTRY: registry } = env;
     const match = (registry === undefined ? CONSOLE_URL : DEPLOYMENT_URL).exec(url);
     if (match === null || (method !== "GET" && method !== "HEAD")) return null;
-    if (match[1] === undefined && registry !== undefined) return deploymentPage;
-    return files.get(match[1] ?? "/") ?? null;
+    if (match[1] !== undefined) return files.get(match[1]) ?? null;
+    if (isApiClient(headers)) return null;
+    if (registry === undefined) return files.get("/") ?? null;
+    deploymentPage ??= new PublicFile(() => pageOf(texts, rootPathOf(env)), headersOf("/"));
+    return deploymentPage;
   };
+}
+
+/** Such a client has mistaken a screen such as /topics for a path of the API, and needs an error instead of HTML. */
+function isApiClient(headers: Headers): boolean {
+  return headers.has("Authorization") && !headers.get("Accept")?.includes("text/html");
+}
+
+function pageOf({ "/": page = "" }: Readonly<Record<string, string>>, rootPath: string): string {
+  return page
+    .replaceAll('="/', `="${rootPath}/`)
+    .replace("<body>", `<body data-has-registry data-root-path="${rootPath}">`);
 }
 
 function headersOf(path: string): Record<string, string> {

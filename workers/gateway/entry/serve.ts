@@ -1,5 +1,6 @@
 /** Selects the bindings for each HTTP request of the Worker, and passes it to the gateway. */
 
+import { bindingProblem } from "../../bindings/binding-check.ts";
 import { DEFAULT_CLUSTER } from "../../bindings/cluster-record.ts";
 import { clusterKeyOf, type Env } from "../../bindings/env.ts";
 import { hostOf, isCloudflare } from "../../bindings/host.ts";
@@ -8,7 +9,8 @@ import { withTime } from "../../controller/log.ts";
 import { createApp, type Gateway } from "../app.ts";
 import { accessOf } from "../auth/access.ts";
 import { directoryOf } from "../directory/durable-object-directory.ts";
-import { basePathOf, clusterNameOf } from "../http/base-path.ts";
+import { basePathOf, clusterNameOf, withoutRootPath } from "../http/base-path.ts";
+import { bindingError } from "../http/binding-error.ts";
 import { NOT_RUNNING } from "../http/front-headers.ts";
 import { errorBody, type HttpError } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
@@ -17,6 +19,7 @@ import { limitFailedLogins } from "../middleware/limit-failed-logins.ts";
 import type { ControllerDirectory } from "../quorum/controller-directory.ts";
 import { resolverOf } from "../registry/cluster-resolver.ts";
 import { DEPLOYMENT_DOCUMENT, DEPLOYMENT_ROUTES } from "../registry/deployment-routes.ts";
+import { nameAdvice } from "../registry/name-advice.ts";
 import type { Middleware } from "../routing/gateway-context.ts";
 import type { PublicFile } from "../routing/public-file.ts";
 import { BufferedLog } from "./buffered-log.ts";
@@ -56,7 +59,10 @@ export function createFetchHandler(fileOf: FileOf, options: GatewayOptions): Ser
   // Cloudflare's Free plan allows 10 ms of CPU time for a request, and 1 s for loading the module. Some local processes get no request.
   let app = hasRegistry ? createGateway(options, fileOf) : undefined;
   if (hasRegistry) DEPLOYMENT_DOCUMENT.encode();
-  return (request, env, ctx) => {
+  return (received, env, ctx) => {
+    const problem = hasRegistry ? bindingProblem(env) : null;
+    if (problem !== null) return errorResponse(bindingError(problem));
+    const request = withoutRootPath(received, env);
     // On a local host each line of the output is one log entry, so several requests can be logged with one write.
     isLogBuffered = !isCloudflare(env);
     app ??= createGateway(options, fileOf);
@@ -73,7 +79,11 @@ function createGateway(options: GatewayOptions, fileOf: FileOf): Gateway {
   const { hasRegistry } = options;
   const loginLimit = limitFailedLogins();
   const clusterOf = ({ CLUSTER }: Env) => CLUSTER?.record?.name;
-  const ofDeployment = hasRegistry && { routes: DEPLOYMENT_ROUTES, clusterOf };
+  const ofDeployment = hasRegistry && {
+    routes: DEPLOYMENT_ROUTES,
+    clusterOf,
+    adviceFor: nameAdvice,
+  };
   const app = createApp(options.directoryOf ?? directoryOf, {
     accessOf,
     loginLimit,

@@ -116,8 +116,18 @@ const OTHER: Mapping = [500, 50002];
 export function errorFacts(name: ErrorName, message: string | null) {
   const [status, errorCode] = MAPPINGS[name] ?? OTHER;
   // Kafka's own message for this error does not name the property.
-  const text = name === "SECURITY_DISABLED" ? null : message;
+  const text = name === "SECURITY_DISABLED" ? null : plainMessage(message ?? "");
   return { status, errorCode, message: text || describe(name) };
+}
+
+export const NO_USABLE_BROKER =
+  "No broker can take a replica: none is active, or all their log directories are cordoned.";
+
+/** The controller uses Kafka's messages, of which some mislead an HTTP client. */
+function plainMessage(message: string): string {
+  if (message.startsWith("This server does not host this topic")) return "";
+  const reason = message.replace(/^Unable to replicate the partition \d+ time\(s\): /, "");
+  return reason.startsWith("All brokers are currently fenced") ? NO_USABLE_BROKER : reason;
 }
 
 /** The error response for a Kafka error with Kafka's message, or without one. */
@@ -158,7 +168,8 @@ function retryAfter(status: ErrorStatus): Readonly<Record<string, string>> {
 }
 
 const DESCRIPTIONS: Partial<Record<ErrorName, string>> = {
-  UNKNOWN_TOPIC_OR_PARTITION: "This server does not host this topic-partition.",
+  UNKNOWN_TOPIC_OR_PARTITION: "The topic does not exist.",
+  UNKNOWN_TOPIC_ID: "The topic does not exist.",
   BROKER_ID_NOT_REGISTERED: "No broker with this id is registered.",
   STALE_BROKER_EPOCH:
     "Stale broker epoch: the broker registered again or was unregistered. Use the broker_epoch of its latest registration.",

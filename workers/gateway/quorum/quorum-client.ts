@@ -32,12 +32,11 @@ import type { Access } from "../auth/access.ts";
 import { secretHash } from "../auth/bearer.ts";
 import { hostOrLoopback } from "../auth/request-identity.ts";
 import { clusterParameter } from "../http/cluster-parameter.ts";
-import { notFound } from "../http/kafka-error.ts";
 import { askVoters, type ControllerDirectory } from "./controller-directory.ts";
 import { hasLog } from "./create-cluster.ts";
 import { forApi, gatewayIdempotency } from "./idempotency.ts";
 import type { LeaderCache, LeaderClient } from "./leader-client.ts";
-import { NotFormattedError, replyError, replyOf } from "./reply-error.ts";
+import { NotFormattedError, replyError, replyOf, UnknownClusterError } from "./reply-error.ts";
 import type { RequestState } from "./request-state.ts";
 
 type ResultOf<W extends ReadResult["what"]> = Extract<ReadResult, { readonly what: W }>;
@@ -305,7 +304,7 @@ export class QuorumClient {
     const found = await this.#readClusterId();
     if (found !== null && names(found)) return found;
     if (found !== null) await this.authenticate(null);
-    throw notFound(`Cluster ${given} cannot be found.`);
+    throw new UnknownClusterError(given, found);
   }
 
   /** Reads the cluster id and updates the cache; null when no cluster exists. */

@@ -17,6 +17,17 @@ export class NotFormattedError extends HttpError {
   }
 }
 
+/** A path has another id than that of the cluster. */
+export class UnknownClusterError extends HttpError {
+  /** Null if no cluster exists. */
+  readonly clusterId: string | null;
+
+  constructor(given: string, clusterId: string | null) {
+    super(404, 404, `Cluster ${given} cannot be found.`);
+    this.clusterId = clusterId;
+  }
+}
+
 /** Returns the reply of the active controller; throws when there is none. */
 export function replyOf(outcome: LeaderOutcome): ApiReply {
   switch (outcome.kind) {

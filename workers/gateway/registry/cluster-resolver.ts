@@ -12,6 +12,7 @@ import type { ClusterRecord } from "../../bindings/cluster-record.ts";
 import type { Env } from "../../bindings/env.ts";
 import { realTimers, type Timers, wait, withDeadline } from "../../bindings/timers.ts";
 import { executionContext } from "../../bindings/wait-until.ts";
+import { checkClass } from "../http/binding-error.ts";
 import { unavailable } from "../http/kafka-error.ts";
 
 const MAX_CLUSTERS = 1000;
@@ -61,7 +62,8 @@ export class ClusterResolver {
   async resolve(name: string, confirms = false): Promise<Env> {
     const known = this.#entries.get(name);
     if (known === undefined) {
-      return this.#find(name).catch(() => {
+      return this.#find(name).catch((error: unknown) => {
+        checkClass("REGISTRY", error);
         throw unavailable(`Cannot look up cluster ${name}. Nothing was changed.`);
       });
     }

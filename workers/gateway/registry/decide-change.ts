@@ -23,6 +23,7 @@ import type { Env } from "../../bindings/env.ts";
 import { HOLD_MS } from "../../bindings/lifecycle.ts";
 import { deploymentProblem, listedIds, locationsOf } from "../../bindings/placement.ts";
 import { ADDRESS_HEADER, AUTHENTICATION_REQUIRED } from "../auth/access.ts";
+import { unknownNameMessage } from "./name-advice.ts";
 
 type Decision = ClusterRecord | RegistryRefusal;
 
@@ -50,7 +51,7 @@ export function decideChange(
   const { name, nowMs } = scope;
   if (record === null && change.kind === "register") return newRecord(change.settings, scope);
   if (record === null || ("key" in change && change.key !== record.key))
-    return { status: 404, message: `Cluster ${name} cannot be found.` };
+    return { status: 404, message: unknownNameMessage(name) };
   if (change.kind === "delete") return deleted(record, change.purges, scope);
   if (record.state === "purged")
     return conflict(`The storage of cluster ${name} is being removed.`);

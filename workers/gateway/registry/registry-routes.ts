@@ -12,10 +12,10 @@ import {
 import type { Env } from "../../bindings/env.ts";
 import { HINTS, MAX_CONTROLLERS } from "../../bindings/placement.ts";
 import { unauthenticated } from "../auth/bearer.ts";
+import { checkClass } from "../http/binding-error.ts";
 import { HttpError, notFound, unavailable } from "../http/kafka-error.ts";
-import { originOf } from "../http/origin.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
-import { type GatewayContext, publicUrl } from "../routing/gateway-context.ts";
+import { type GatewayContext, rootUrl } from "../routing/gateway-context.ts";
 import {
   areDistinct,
   booleanText,
@@ -31,6 +31,7 @@ import {
 import { type Route, route } from "../routing/route.ts";
 import { REGISTRY_SCHEMAS } from "../schemas/registry-schemas.ts";
 import { resolverOf } from "./cluster-resolver.ts";
+import { unknownNameMessage } from "./name-advice.ts";
 
 const CLUSTERS = "/registry/clusters";
 const CLUSTER = `${CLUSTERS}/{cluster_name}`;
@@ -39,7 +40,7 @@ export const clusterName = v.pipe(
   v.string("must be a string"),
   v.regex(
     CLUSTER_NAME_PATTERN,
-    "must have 1 to 63 lowercase letters, digits and dashes, and not begin with a dash",
+    "must have 1 to 63 lowercase letters, digits and dashes, and not begin with a dash. It is the name of a cluster, not its id",
   ),
 );
 const lifetime = v.pipe(
@@ -95,17 +96,21 @@ export async function changeCluster(
 ): Promise<ClusterRecord> {
   const env = context.env as Env;
   const result = await registryOf(env).change(name, change).catch(noResponse);
-  if ("status" in result) throw new HttpError(result.status, result.status, result.message);
+  if ("status" in result) {
+    if (result.status === 503) checkClass("CONTROLLER", result.message);
+    throw new HttpError(result.status, result.status, result.message);
+  }
   resolverOf(env).learn(result);
   return result;
 }
 
-function noResponse(): never {
+function noResponse(error: unknown): never {
+  checkClass("REGISTRY", error);
   throw unavailable("The outcome is unknown: the registry does not respond. Repeat the request.");
 }
 
 export function clusterUrl(context: GatewayContext, name: string): string {
-  return `${originOf(publicUrl(context))}/clusters/${name}`;
+  return `${rootUrl(context)}/clusters/${name}`;
 }
 
 function recordJson(context: GatewayContext, record: ClusterRecord) {
@@ -162,7 +167,7 @@ const list = route({
     const { context, query } = call;
     const registry = registryOf(context.env as Env);
     const records = await registry.list(query.page_token ?? "", query.page_size).catch(noResponse);
-    const self = `${originOf(publicUrl(context))}${CLUSTERS}`;
+    const self = `${rootUrl(context)}${CLUSTERS}`;
     const last = records[query.page_size - 1]?.name;
     const next = last && `${self}?page_size=${query.page_size}&page_token=${last}`;
     const data = records.map((record) => recordJson(context, record));
@@ -179,7 +184,7 @@ const get = route({
   async handle({ context, params: { cluster_name: name } }) {
     const registry = registryOf(context.env as Env);
     const record = await registry.find(name).catch(noResponse);
-    if (record === null) throw notFound(`Cluster ${name} cannot be found.`);
+    if (record === null) throw notFound(unknownNameMessage(name));
     return context.json(recordJson(context, record));
   },
 });

@@ -80,7 +80,13 @@ async function countByMinIsr(
   return sums;
 }
 
-const NO_REPLICAS = { replicas: 0, leaders: 0, preferred_leaders: 0, out_of_sync_replicas: 0 };
+const NO_REPLICAS = {
+  replicas: 0,
+  leaders: 0,
+  preferred_leaders: 0,
+  out_of_sync_replicas: 0,
+  copying_replicas: 0,
+};
 
 const getReplicaCounts = route({
   method: "GET",
@@ -111,6 +117,7 @@ const getReplicaCounts = route({
         sums.leaders += counts.leaders;
         sums.preferred_leaders += counts.preferredLeaders;
         sums.out_of_sync_replicas += counts.outOfSyncReplicas;
+        sums.copying_replicas += counts.copyingReplicas;
       }
     }
     return call.ok({

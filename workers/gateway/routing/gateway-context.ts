@@ -2,6 +2,7 @@
 
 import type { Context, MiddlewareHandler } from "hono";
 import { clientAddress } from "../auth/request-identity.ts";
+import { rootPathOf } from "../http/base-path.ts";
 import { originOf } from "../http/origin.ts";
 import type { Permit } from "../http/semaphore.ts";
 import type { Transfers } from "../http/transfers.ts";
@@ -33,17 +34,24 @@ export type GatewayContext = Context<{ Variables: GatewayVariables }>;
 export type Middleware = MiddlewareHandler<{ Variables: GatewayVariables }>;
 
 /**
- * The URL as the client has requested it from a TLS proxy, for links. The header needs no trust: a client that forges it only
+ * The URL as the client has requested it from a TLS proxy or another Worker, for links. The header needs no trust: a client that forges it only
  * changes its own response.
  */
-export function publicUrl({ req }: GatewayContext): string {
+export function publicUrl({ req, env }: GatewayContext): string {
   const isTls = req.raw.headers.get("X-Forwarded-Proto") === "https";
-  return isTls ? req.url.replace(/^http:/, "https:") : req.url;
+  const url = isTls ? req.url.replace(/^http:/, "https:") : req.url;
+  const rootPath = rootPathOf(env);
+  return rootPath === "" ? url : url.replace(/^\w+:\/\/[^/]+/, `$&${rootPath}`);
+}
+
+/** The URL of the deployment, without the name of a cluster. */
+export function rootUrl(context: GatewayContext): string {
+  return originOf(publicUrl(context)) + rootPathOf(context.env);
 }
 
 /** The URL to which the paths of the routes are appended. */
 export function baseUrl(context: GatewayContext): string {
-  return originOf(publicUrl(context)) + context.get("request").basePath;
+  return rootUrl(context) + context.get("request").basePath;
 }
 
 /** The address in the trusted header of the deployment; null without one. */

@@ -69,6 +69,10 @@ export const RESTART_SCHEMAS = {
           leaders: count,
           preferred_leaders: count,
           out_of_sync_replicas: count,
+          copying_replicas: v.pipe(
+            count,
+            v.description("Those of out_of_sync_replicas that a reassignment is adding."),
+          ),
         }),
       ),
       v.description("The registered brokers, by id."),

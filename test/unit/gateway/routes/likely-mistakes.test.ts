@@ -82,10 +82,10 @@ test.each([
   });
 });
 
-test("commands replace Kafka's message about an unknown topic by advice", async () => {
+test("commands add advice to the error for an unknown topic", async () => {
   for (const call of [() => client.topics.get("typo"), () => client.topics.delete("typo")]) {
     expect(await call().then(() => "", explain)).toMatch(
-      /^Unknown topic or partition\. See `quorate topic list`\. \(request/,
+      /^The topic does not exist\. See `quorate topic list`\. \(request/,
     );
   }
 });

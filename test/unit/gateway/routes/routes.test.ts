@@ -183,7 +183,7 @@ test("a topic is validated, created, described and deleted", async () => {
   expect((await gateway.ask("DELETE", "/topics/orders")).status).toBe(204);
   expect(await gateway.ask("DELETE", "/topics/orders")).toMatchObject({
     status: 404,
-    body: { error_code: 40403, message: "This server does not host this topic-partition." },
+    body: { error_code: 40403, message: "The topic does not exist." },
   });
 });
 

@@ -1,0 +1,152 @@
+/** The recipes of docs/getting-started/embedding.md, in a new project with the tarball of the current files. */
+
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { promisify, stripVTControlCharacters } from "node:util";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { QuorateClient } from "../../client/quorate-client.ts";
+import { freePorts } from "../../host/ports.ts";
+import { makeTestFolder } from "../harness/kafka/test-folder.ts";
+import { ROOT } from "../support/command.ts";
+import { packTarball } from "../support/tarball.ts";
+import { OFFLINE } from "./wrangler-project.ts";
+
+const PAGE = readFileSync(join(ROOT, "docs/getting-started/embedding.md"), "utf8");
+const BLOCKS = [...PAGE.matchAll(/^```(\w+)\n(.*?)^```/gms)].map(([, kind, text = ""]) => ({
+  isShell: kind === "sh",
+  text,
+}));
+
+const folder = makeTestFolder("embedding");
+const cwd = join(folder.path, "project");
+const env = {
+  ...Object.fromEntries(
+    Object.entries(process.env).filter(
+      ([name]) => !/^(npm_(?!config_)|npm_config_(local_)?prefix|VITEST)/.test(name),
+    ),
+  ),
+  ...OFFLINE,
+  npm_config_audit: "false",
+  npm_config_prefer_offline: "true",
+};
+
+/** The commands of the page that contain a text. */
+function commandsWith(part: string): string {
+  return BLOCKS.find(({ isShell, text }) => isShell && text.includes(part))!.text.trim();
+}
+
+/** Returns both streams of the output. Rejects if a command fails. */
+async function run(commands: string): Promise<string> {
+  const { stdout } = await promisify(execFile)("bash", ["-ec", `exec 2>&1\n${commands}`], {
+    cwd,
+    env,
+  }).catch((error) => Promise.reject(new Error(`${error.message}\n${error.stdout}`)));
+  return stripVTControlCharacters(stdout);
+}
+
+/** Runs commands until their output contains `ready`. `stop` acts like Ctrl-C. */
+async function serve(commands: string, ready: string) {
+  const child = spawn("bash", ["-ec", `exec 2>&1\n${commands}`], { cwd, env, detached: true });
+  let isRunning = true;
+  const closed = once(child, "close").then(() => (isRunning = false));
+  const stop = async (): Promise<void> => {
+    if (isRunning) process.kill(-child.pid!, "SIGINT");
+    await closed;
+  };
+  onTestFinished(stop);
+  let output = "";
+  await new Promise<void>((resolve, reject) => {
+    child.stdout.on("data", (bytes) => (output += bytes).includes(ready) && resolve());
+    void closed.then(() => reject(new Error(`The command exited: ${output}`)));
+  });
+  return { output: () => output, stop };
+}
+
+beforeAll(async () => {
+  for (const { text } of BLOCKS.filter(({ isShell }) => !isShell)) {
+    const path = join(cwd, /^(?:\/\/|#) (\S+)\n/.exec(text)![1]!);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, text);
+  }
+  renameSync(await packTarball(folder.path), join(cwd, "quorate.tgz"));
+  await run(commandsWith("npm install"));
+});
+
+afterAll(folder.remove);
+
+test("the page names the versions of Wrangler, Miniflare and Vitest that this project uses", () => {
+  const { devDependencies } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
+  for (const name of ["wrangler", "miniflare", "vitest"])
+    expect(commandsWith("npm install")).toContain(` ${name}@${devDependencies[name]} `);
+});
+
+test("Quorate runs below a path of the same Worker without printing errors, and behind a service binding", async () => {
+  const [port, inspectorPort] = await freePorts(2);
+  const origin = `http://127.0.0.1:${port}`;
+  const options = `--http-port ${port} --log text`;
+  const first = await serve(`${commandsWith("quorate dev")} ${options}`, "Next steps");
+  expect(first.output()).toContain(`curl ${origin}/quorate/kafka/v3/clusters `);
+  await run(commandsWith("cluster create").replace("8787", `${port}`));
+  await first.stop();
+
+  const dev = await serve(`npx quorate dev ${options}`, "Next steps");
+  expect(await (await fetch(origin)).json()).toEqual({ voters: 3 });
+  expect(await (await fetch(`${origin}/quorate/`)).text()).toContain("<title>Quorate</title>");
+  // It restarts controllers under open feeds and a bridge, and purges its cluster.
+  await run(`npx quorate smoke-test --url ${origin}/quorate`);
+  await run(
+    `. ./.dev.vars; export QUORATE_TOKEN; npx quorate voter replace 2 --yes --url ${origin}/quorate`,
+  );
+  await dev.stop();
+  const log = dev.output().split("/quorate/docs\n")[1]!.trim().split("\n");
+  expect(log.filter((line) => !/^\d\d:\d\d:\d\d (\[[\w-]+\] )?\S+(?<!:) /.test(line))).toEqual([]);
+  expect(dev.output()).not.toMatch(/error/i);
+  expect(dev.output()).toContain(" purged the cluster named ");
+  expect(dev.output()).toContain(" controller 2 is deleted\n");
+
+  const ports = `--ip 127.0.0.1 --port ${port} --inspector-port ${inspectorPort}`;
+  await serve(`${commandsWith("app/wrangler.toml")} ${ports}`, "Ready on");
+  expect(await (await fetch(origin)).json()).toEqual({ topics: [] });
+});
+
+test("the recipe for Miniflare creates a cluster", async () => {
+  expect(await run(commandsWith("node miniflare.js"))).toBe("test\n");
+});
+
+test.each(["", "--pool=threads"])("the test with startQuorum passes %s", async (option) => {
+  expect(await run(`${commandsWith("failover.test.ts")} ${option}`)).toMatch(
+    /Tests +1 passed \(1\)/,
+  );
+});
+
+test("the test inside the Workers runtime passes", async () => {
+  await run(commandsWith("quorate dev").split("\n")[0]!);
+  expect(await run(commandsWith("workers.config.ts"))).toMatch(/Tests +1 passed \(1\)/);
+});
+
+test("the command for other languages reports its addresses", async () => {
+  const { output } = await serve(commandsWith("--temporary"), '"event":"ready"');
+  const { url, clusterId } = JSON.parse(/^\{"event":"ready".*/m.exec(output())![0]);
+  expect(await new QuorateClient({ url }).cluster.id()).toBe(clusterId);
+});
+
+test("the recipes pass tsc --strict with the types of wrangler types, and a missing binding does not", async () => {
+  await run(`${commandsWith("quorate dev").split("\n")[0]}\nnpx wrangler types`);
+  writeFileSync(
+    join(cwd, "bindings.ts"),
+    `import quorate from "quorate/worker";
+    export const fetch = (request: Request, env: Env, ctx: ExecutionContext) => [
+      quorate.fetch(request, env, ctx),
+      // @ts-expect-error REGISTRY is missing.
+      quorate.fetch(request, { CONTROLLER: env.CONTROLLER }, ctx),
+    ];`,
+  );
+  const tsc = `${join(ROOT, "node_modules/.bin/tsc")} --strict --noEmit --module preserve --target es2024 --lib esnext`;
+  const workers = "worker-configuration.d.ts src/index.ts app/index.ts bindings.ts";
+  expect(await run(`${tsc} ${workers}`)).toBe("");
+  expect(
+    await run(`${tsc} --skipLibCheck ${workers} src/index.test.ts test/failover.test.ts`),
+  ).toBe("");
+});

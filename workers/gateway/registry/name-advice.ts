@@ -1,0 +1,41 @@
+/**
+ * In a deployment, a cluster has a name, which selects its controllers, and a cluster id, which Kafka knows. These sentences
+ * explain the errors of requests that confuse the two.
+ */
+
+import { DEFAULT_CLUSTER } from "../../bindings/cluster-record.ts";
+import { basePathOf, clusterNameOf, rootPathOf } from "../http/base-path.ts";
+import { clusterParameter } from "../http/cluster-parameter.ts";
+import type { HttpError } from "../http/kafka-error.ts";
+import { UnknownClusterError } from "../quorum/reply-error.ts";
+import { CLUSTERS } from "../routing/cluster-path.ts";
+import type { GatewayContext } from "../routing/gateway-context.ts";
+
+export function unknownNameMessage(name: string): string {
+  return `No cluster has the name ${name}. A name can differ from the cluster id: GET /registry/clusters lists the names.`;
+}
+
+/** What to add to the message of an error; null for errors that have nothing to do with names. */
+export function nameAdvice(error: HttpError, context: GatewayContext): string | null {
+  const { request } = context.get("quorumClient");
+  const given = clusterNameOf(context.req.url);
+  const name = given ?? DEFAULT_CLUSTER;
+  const root = rootPathOf(context.env);
+  const others = `Other clusters are below ${root}/clusters/<name>${CLUSTERS}/<cluster id>.`;
+  if (error instanceof UnknownClusterError) {
+    if (error.clusterId === null) return `No cluster has the name ${name}. ${others}`;
+    const path = `${root}${basePathOf(given)}${CLUSTERS}/${encodeURIComponent(clusterParameter(error.clusterId))}`;
+    return `The cluster named ${name} is at ${path}. ${others}`;
+  }
+  if (error.status === 409 && error.message.startsWith("A cluster already exists"))
+    return 'A further cluster needs its own "name", not only another "cluster_id".';
+  if (error.status !== 401) return null;
+  if (error.headers["Quorate-Error-Reason"] === "not-an-access-token")
+    return request.route === CLUSTERS
+      ? `With the bootstrap token, GET ${root}/registry/clusters lists the clusters.`
+      : null;
+  const isRefusedByDefault = given === null && request.identity?.credentials != null;
+  return isRefusedByDefault && request.route.startsWith(CLUSTERS)
+    ? `This path leads to the cluster named ${name}. ${others}`
+    : null;
+}
