@@ -3,6 +3,7 @@
 import { stripVTControlCharacters } from "node:util";
 import { isEventLine } from "../../host/output/log-event.ts";
 import { printable } from "../../host/output/table.ts";
+import { DISCONNECT_WARNING } from "../../host/workerd/repeated-warnings.ts";
 import { EXPECTED_RESTART } from "../../workers/bindings/lifecycle.ts";
 import { isJson } from "../command/output.ts";
 import { formatLine, type LogFormat } from "../server/event-lines.ts";
@@ -16,12 +17,13 @@ const RESTART_LINE = new RegExp(
 
 /** Filters one of Wrangler's two streams. The returned function gives the text to print for a line, or null. */
 export function wranglerFilter(format: LogFormat): (line: string) => string | null {
-  let isInRestart = false;
+  let isOmitted = false;
   return (colored) => {
     const line = stripVTControlCharacters(colored);
-    // An error continues with empty lines and an indented stack.
-    isInRestart = RESTART_LINE.test(line) || (isInRestart && /^(?:\s|$)/.test(line));
-    if (isInRestart || REQUEST_LINE.test(line)) return null;
+    const isHarmless = RESTART_LINE.test(line) || line.startsWith(DISCONNECT_WARNING);
+    // A message continues with empty lines and an indented stack.
+    isOmitted = isHarmless || (isOmitted && /^(?:\s|$)/.test(line));
+    if (isOmitted || REQUEST_LINE.test(line)) return null;
     if (isEventLine(line)) return formatLine(line, format, new Date());
     if (!isJson()) return printable(line);
     return line === "" ? null : formatLine(line, "json", new Date());

@@ -4,7 +4,8 @@
 
 import { UNPRINTABLE_ERROR } from "./database-failures.ts";
 
-const WARNING = "Warning: A promise was resolved or rejected from a different request context";
+export const DISCONNECT_WARNING =
+  "Warning: A promise was resolved or rejected from a different request context";
 const SQLITE_ERROR = /^workerd\/.*: SQLITE_[A-Z_]+$/;
 /** Any flag of V8 causes it (`process-config.ts`). The start takes about 5 ms longer. */
 const UNUSED_CACHE = /^workerd\/.* bootstrap compile cache failed its compatibility check/;
@@ -23,7 +24,7 @@ export class RepeatedWarnings {
     if (this.#isAfterError && line.startsWith("stack: ")) return true;
     this.#isAfterError = SQLITE_ERROR.test(line) || UNPRINTABLE_ERROR.test(line);
     if (!line.startsWith("    at "))
-      this.#isInWarning = this.#isAfterError || line.startsWith(WARNING);
+      this.#isInWarning = this.#isAfterError || line.startsWith(DISCONNECT_WARNING);
     if (!this.#isInWarning) return false;
     if (this.#seen.has(line)) return true;
     this.#seen.add(line);

@@ -4,6 +4,7 @@ import type { Page } from "playwright-core";
 import { expect, onTestFinished, test } from "vitest";
 import { loaded, texts } from "../harness/browser/browser.ts";
 import { deploy } from "../harness/deployment/deployment.ts";
+import { DEPLOYMENT_TOKEN, deploy as deployWith } from "../support/registry-deployment.ts";
 import { checkedBrowser, expectAccessible, PHONE } from "./checks.ts";
 
 const browser = checkedBrowser();
@@ -111,4 +112,25 @@ test("each cluster has its own console, and a token is sent only to the cluster 
   await page.goto(`${url}/clusters/a`);
   await heading(page, "Sign in");
   expect([...sent].filter((one) => one.startsWith("/clusters"))).toEqual([]);
+});
+
+test("below a base path, the console requests nothing outside it, and describes a quorum of one", async () => {
+  const { url, create } = await deployWith({ vars: { QUORATE_BASE_PATH: "/q" } });
+  const { token } = await create("one", { size: 1 });
+  const outside: string[] = [];
+  const page = await browser.open(`${url}/q/clusters`, {}, async (opened) =>
+    opened.on("request", (request) => {
+      if (!request.url().startsWith(`${url}/q/`)) outside.push(request.url());
+    }),
+  );
+  await signIn(page, DEPLOYMENT_TOKEN);
+  await page.getByRole("link", { name: "one", exact: true }).click();
+  await page.getByText("Cluster one requires an access token.").waitFor();
+  await signIn(page, token);
+  await page.getByText("The quorum has one controller, and stops without it.").waitFor();
+  await page.getByRole("link", { name: "Topics", exact: true }).click();
+  await page.reload();
+  await heading(page, "Topics");
+  expect(page.url()).toBe(`${url}/q/clusters/one/topics`);
+  expect(outside).toEqual([]);
 });

@@ -58,7 +58,10 @@ async function serve(commands: string, ready: string) {
   onTestFinished(stop);
   let output = "";
   await new Promise<void>((resolve, reject) => {
-    child.stdout.on("data", (bytes) => (output += bytes).includes(ready) && resolve());
+    child.stdout.on("data", (bytes) => {
+      output += bytes;
+      if (output.includes(ready)) resolve();
+    });
     void closed.then(() => reject(new Error(`The command exited: ${output}`)));
   });
   return { output: () => output, stop };
@@ -100,7 +103,13 @@ test("Quorate runs below a path of the same Worker without printing errors, and 
     `. ./.dev.vars; export QUORATE_TOKEN; npx quorate voter replace 2 --yes --url ${origin}/quorate`,
   );
   await dev.stop();
-  const log = dev.output().split("/quorate/docs\n")[1]!.trim().split("\n");
+  // At its exit, Wrangler names its own log file.
+  const log = dev
+    .output()
+    .split("/quorate/docs\n")[1]!
+    .replace(/.*Logs were written to .*\n$/, "")
+    .trim()
+    .split("\n");
   expect(log.filter((line) => !/^\d\d:\d\d:\d\d (\[[\w-]+\] )?\S+(?<!:) /.test(line))).toEqual([]);
   expect(dev.output()).not.toMatch(/error/i);
   expect(dev.output()).toContain(" purged the cluster named ");

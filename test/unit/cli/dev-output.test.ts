@@ -14,11 +14,13 @@ function printed(lines: readonly string[]): string[] {
   return lines.map(wranglerFilter("text")).flatMap((line) => line?.replace(/^[\d:]{8} /, "") ?? []);
 }
 
-test("deliberate restarts are omitted, and other errors are printed in full", () => {
+test("deliberate restarts and disconnected clients are omitted, and other errors are printed in full", () => {
   expect(
     printed([
       ...uncaught("Expected restart: controller 2 is deleted"),
       ...uncaught("controller 1 aborted: topic Expected restart: x"),
+      "Warning: A promise was resolved or rejected from a different request context than the one it was created in.",
+      "    at Object.resolve (<anonymous>)",
       ...uncaught("Cannot handle call: Expected restart: the controller parks"),
     ]),
   ).toEqual([
