@@ -67,9 +67,10 @@ export const surveyReads = {
           counts.replicas += 1;
           counts.leaders += Number(brokerId === partition.leader);
           counts.preferredLeaders += Number(brokerId === partition.replicas[0]);
-          if (partition.isr.includes(brokerId)) continue;
-          counts.outOfSyncReplicas += 1;
-          counts.copyingReplicas += Number(partition.addingReplicas.includes(brokerId));
+          const isCopying =
+            partition.addingReplicas.includes(brokerId) && !partition.isr.includes(brokerId);
+          counts.copyingReplicas += Number(isCopying);
+          counts.outOfSyncReplicas += Number(!partition.isr.includes(brokerId));
         }
       });
       return { brokers: [...byId.values()], rackViolations, next };
