@@ -7,10 +7,12 @@
 export const CONNECTIONS = {
   /** How long an HTTP client may read nothing of a large response or a stream. Then it is disconnected. */
   httpSendTimeoutMs: 30_000,
+  /** The connections to the HTTP listener of one controller. A broker on the HTTP API needs two or three. A further connection replaces the one whose last response is the oldest. */
+  http: 4000,
 
   /**
-   * The Kafka connections of clients and brokers to one controller (the default of `max.connections`), and the connections to its
-   * HTTP listener. A further connection replaces an idle one, but a client never replaces a broker.
+   * The Kafka connections of clients and brokers to one controller (the default of `max.connections`).
+   * A further connection replaces an idle one, but a client never replaces a broker.
    */
   total: 2000,
   /** Connections in a TLS handshake. The same limit applies separately to SASL logins. Beyond it, the address with the most such connections loses its oldest one. */
@@ -88,6 +90,8 @@ export const WORK = {
   readBacklogMs: 2000,
   /** The total work for one change or one Kafka read, in the same units: about ten seconds. A request that needs more fails with `POLICY_VIOLATION`, and changes nothing. */
   requestUnits: 1_250_000,
+  /** Watches, feeds and long polls that wait at one controller, of which one principal can have three quarters. A further one gets 429, and a stream reconnects after 10 s. */
+  waitingLogReads: 1536,
 
   /** Concurrent changes that the gateway of `quorate controller` sends to one controller. Reads have a limit of the same size, of which each read takes several places. Further calls wait. */
   gatewayCalls: 64,

@@ -13,6 +13,7 @@ import {
 import { createServer as createHttpsServer } from "node:https";
 import type { Socket } from "node:net";
 import { ConnectionLimit } from "../../../src/limits/connection-limit.ts";
+import { CONNECTIONS } from "../../../src/limits/limits.ts";
 import {
   CERTIFICATES_HEADER,
   type CertificateExpiry,
@@ -56,7 +57,8 @@ interface HttpConnection {
  */
 export function startHttpFront(options: HttpFrontOptions): Promise<Front> {
   const connections = new WeakMap<Socket, HttpConnection>();
-  const acceptor: Acceptor = new Acceptor(options, ({ socket, host: address }) => {
+  const limits = { total: CONNECTIONS.http, ...options.limits };
+  const acceptor: Acceptor = new Acceptor({ ...options, limits }, ({ socket, host: address }) => {
     const agent = agentOf(options.socketPath);
     const connection = {
       socket,

@@ -1,7 +1,8 @@
 /** Reads of the log that wait for new records. */
 
+import { WORK } from "../../limits/limits.ts";
 import { requestMemoryBytes } from "../../limits/memory-budget.ts";
-import type { MemoryPool } from "../../limits/memory-pool.ts";
+import { MemoryPool } from "../../limits/memory-pool.ts";
 import type { Caller } from "../authorization/caller.ts";
 import type { LogRead, LogReply } from "../reads/read-log.ts";
 import type { Send } from "./call-entry.ts";
@@ -23,6 +24,8 @@ const NONE: readonly ParkedLogRead[] = [];
 /** `take` runs after each event, so the lowest offset and the earliest deadline are kept up to date. */
 export class ParkedLogReads {
   readonly #memory: MemoryPool;
+  /** Counts each read as 1. The host limits its pending calls, so with much memory waiting reads would keep out all others. */
+  readonly #places = new MemoryPool({ maxBytes: WORK.waitingLogReads });
   readonly #entries: Entry[] = [];
   #lowestOffset = Number.POSITIVE_INFINITY;
   #earliestDeadlineMs = Number.POSITIVE_INFINITY;
@@ -31,10 +34,11 @@ export class ParkedLogReads {
     this.#memory = memory;
   }
 
-  /** Parks a read. Returns false instead if the memory for its principal is exhausted. */
+  /** Parks a read. Returns false instead if the memory or the places for its principal are exhausted. */
   add(read: ParkedLogRead): boolean {
     const { principal } = read.caller;
-    if (!this.#memory.hasRoom(principal)) return false;
+    if (!this.#memory.hasRoom(principal) || !this.#places.hasRoom(principal)) return false;
+    this.#places.add(principal, 1);
     const bytes = requestMemoryBytes(read.request);
     this.#memory.add(principal, bytes);
     this.#keep({ read, bytes });
@@ -59,6 +63,7 @@ export class ParkedLogReads {
       if (read.request.fromOffset >= endOffset && read.deadlineMs > nowMs) this.#keep(entry);
       else {
         this.#memory.remove(read.caller.principal, bytes);
+        this.#places.remove(read.caller.principal, 1);
         due.push(read);
       }
     }

@@ -243,6 +243,16 @@ test("transactions over several batches and floods of NoOpRecords hide no change
     .diff(from, copyOf(node).end.endOffset - 1)
     .first();
   expect(changes.metadata.next).toBeNull();
+  const updates: string[][] = [];
+  for await (const { offset, events } of follower.client.log.watch({
+    after: from,
+    topics: ["orders"],
+  })) {
+    const names = events.flatMap((event) => (event.type === "CONFIG" ? event.name : []));
+    if (names.length > 0) updates.push(names);
+    if (offset >= copyOf(node).end.endOffset - 1) break;
+  }
+  expect(updates).toEqual([["retention.ms"], ["segment.ms", "flush.ms"]]);
   const { value: page } = await follower.client.log.read({ before: Number.MAX_SAFE_INTEGER });
   expect(page.next_offset).toBe(0);
   expect(

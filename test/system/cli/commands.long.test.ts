@@ -233,6 +233,10 @@ test("the commands that inspect, save and change a quorum print JSON", async () 
   expect(await json("verify")).toMatchObject([{ is_intact: true }]);
   expect(await json("log --records --type TOPIC_RECORD")).toHaveLength(5);
   expect(await json("why orders 3")).toMatchObject([{ partition: { partition_id: 3 } }]);
+  expect((await log("watch --topics orders", "}\n"))[0]).toMatchObject({
+    change: "ADDED",
+    after: { type: "FEATURE" },
+  });
   expect(await json("diff now")).toBeInstanceOf(Array);
   const [{ name }] = await json("snapshot create");
   expect(await json("snapshot list")).toContainEqual(expect.objectContaining({ name }));

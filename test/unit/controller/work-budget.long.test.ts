@@ -161,6 +161,34 @@ describe("reads of the HTTP API", () => {
   );
 });
 
+test(
+  "the image of a broker, and the changes of the whole log for watchers",
+  () => {
+    const filter = { brokerId: 1, topics: null };
+    expectBounded(() =>
+      expect(cluster.read({ what: "image", page, filter })).toMatchObject({ kind: "result" }),
+    );
+    const { metadata } = cluster.parts;
+    const endOffset = metadata.committedEndOffset;
+    let position = { fromOffset: oldestReadableOffset(metadata) + 1, index: 0 };
+    while (position.fromOffset < endOffset) {
+      expectBounded(() => {
+        const reply = cluster.api({
+          kind: "log",
+          sender: null,
+          form: "changes",
+          ...position,
+          maxRecords: 1,
+          maxWaitMs: 0,
+        });
+        if (reply.kind !== "log") throw new Error(reply.kind);
+        position = { fromOffset: reply.nextOffset, index: reply.batches?.at(-1)?.nextIndex ?? 0 };
+      });
+    }
+  },
+  SET_UP_TIMEOUT_MS,
+);
+
 test("a snapshot", () => expectBounded(() => cluster.snapshot()), SET_UP_TIMEOUT_MS);
 
 describe("periodic tasks", () => {

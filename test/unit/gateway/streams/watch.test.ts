@@ -2,7 +2,7 @@
 
 import { beforeEach, describe, expect, test } from "vitest";
 import type { WatchEvent } from "../../../../client/generated/types.ts";
-import type { ApiReply } from "../../../../src/controller/call-table.ts";
+import type { ApiReply, ApiRequest } from "../../../../src/controller/call-table.ts";
 import { imageAt } from "../../../harness/watched-image.ts";
 import { liveClient } from "../../client/live-client.ts";
 import { NO_RETENTION } from "../../controller/storage/snapshot-cluster.ts";
@@ -194,6 +194,29 @@ test("a watch whose offset is cleaned sends a new image, in an open stream and i
   const next = await watch("?topics=a", { "Last-Event-ID": stream.lastId() });
   expect(await next.reader.until((text) => text.length > 20)).toBe("retry: 100\n\n: heartbeat\n\n");
 });
+
+test.each([
+  ["the default memory", {}],
+  ["the memory of a machine", { "quorate.client.buffer.max.bytes": String(100 * 1024 * 1024) }],
+])(
+  "with %s, 1,000 watches of one principal can wait, and fewer than the host's limit of calls",
+  async (_, properties) => {
+    await start(properties);
+    await (
+      await watch("?broker=101", {
+        "CF-Connecting-IP": "2001:db8:1111:2222:3333:4444:5555:6666",
+        Authorization: `Bearer ${await gateway.makeToken("User:a")}`,
+      })
+    ).reader.until((text) => text.includes("heartbeat"));
+    const read = gateway.requests.findLast(({ kind }) => kind === "log") as ApiRequest;
+    const { cluster } = gateway;
+    const leader = cluster.leader();
+    const replies = Array.from({ length: 1200 }, () => cluster.call(leader, read));
+    cluster.run(10);
+    expect(replies.slice(0, 1000).filter((reply) => reply() !== null)).toEqual([]);
+    expect(replies.at(-1)?.()).toMatchObject({ error: "THROTTLING_QUOTA_EXCEEDED" });
+  },
+);
 
 describe("with an authorizer, a watch", () => {
   const acl = (operation: string, topic?: string) => ({
