@@ -111,7 +111,7 @@ export const RATE = {
   changeBurstMs: 300_000,
   /** How long a change waits when its principal has exceeded that rate. Then it gets `REQUEST_TIMED_OUT`, because a waiting change blocks all other requests that its broker forwards. */
   changeDelayMs: 3000,
-  /** The large requests and replies of one token between the gateway of `quorate controller` and a controller. Further calls wait. */
+  /** The large requests and replies of one token between the gateway of `quorate controller` and a controller. Further calls wait, except for heartbeats. */
   gatewayBytesPerSecond: 8 * 1024 * 1024,
   /** Lookups in the registry by one isolate of the gateway: for each cluster, and for all unknown names together. Further requests wait for the next lookup, and share its result. */
   registryLookupsPerSecond: 5,

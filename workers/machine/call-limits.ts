@@ -131,7 +131,7 @@ export class CallLimits {
     const semaphore = this.#inFlight(call.id)[isChange(request) ? "changes" : "reads"];
     for (let waitedMs = 0; waitedMs < WORK.gatewayWaitMs; ) {
       const permit = required(await semaphore.acquire(owner, weightOf(request)));
-      const delayMs = this.#bytes.take(owner, this.#timers.nowMs());
+      const delayMs = isSmallHeartbeat(request) ? 0 : this.#bytes.take(owner, this.#timers.nowMs());
       if (delayMs === 0) {
         if (isChange(request)) this.#charge(request, request);
         return this.#send(call).finally(() => semaphore.release(permit));
@@ -161,7 +161,7 @@ export class CallLimits {
   #charge(request: ApiRequest, message: object): void {
     if (senderOf(request) === null || this.#charged.has(message)) return;
     this.#charged.add(message);
-    const sizeBytes = textSize(message) + VALUE_BYTES * valueCount(message);
+    const sizeBytes = sizeBytesOf(message);
     if (sizeBytes >= LARGE_BYTES)
       this.#bytes.charge(ownerOf(request), sizeBytes, this.#timers.nowMs());
   }
@@ -191,6 +191,19 @@ function overloaded(): Error {
 function isEmptyLog(reply: ApiReply): boolean {
   if (reply.kind !== "log") return false;
   return reply.records.length + reply.raw.length + (reply.batches?.length ?? 0) === 0;
+}
+
+/** Brokers that share a token exceed its rate when all of them read an image or a large batch. That must not fence them. */
+function isSmallHeartbeat(request: ApiRequest): boolean {
+  return (
+    request.kind === "write" &&
+    request.api === "brokerHeartbeat" &&
+    sizeBytesOf(request) < LARGE_BYTES
+  );
+}
+
+function sizeBytesOf(message: object): number {
+  return textSize(message) + VALUE_BYTES * valueCount(message);
 }
 
 function weightOf(request: ApiRequest): number {

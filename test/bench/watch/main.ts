@@ -11,8 +11,6 @@ import { Quorate } from "../../harness/quorate.ts";
 import { waitMs } from "../../harness/wait.ts";
 
 const FIRST_BROKER_ID = 101;
-/** Kafka's default. */
-const HEARTBEAT_INTERVAL_MS = 2000;
 /** The brokers that start at the same time. */
 const STARTING = 10;
 const TOPIC_INTERVAL_MS = 700;
@@ -26,8 +24,16 @@ const { values } = parseArgs({
     /** `processes`: all brokers use the gateway of the active controller, or with `spread` all three. Or `miniflare`. */
     layout: { type: "string", default: "processes" },
     spread: { type: "boolean", default: false },
+    /** Kafka's default. */
+    "heartbeat-ms": { type: "string", default: "2000" },
+    /** Each broker watches while the later ones join. Otherwise the watches begin when all have joined. */
+    "watch-early": { type: "boolean", default: false },
   },
 });
+
+const HEARTBEAT_INTERVAL_MS = Number(values["heartbeat-ms"]);
+/** The same ratio as in Kafka's defaults. */
+const properties = { "broker.session.timeout.ms": String(4.5 * HEARTBEAT_INTERVAL_MS) };
 
 interface Target {
   /** The URLs of the cluster at its gateways. */
@@ -38,12 +44,12 @@ interface Target {
 
 async function startTarget(): Promise<Target> {
   if (values.layout === "miniflare") {
-    const deployment = await deploy({ controllerCount: 3 });
+    const deployment = await deploy({ controllerCount: 3, properties });
     const token = await deployment.createCluster();
     const url = `${deployment.url}/kafka/v3/clusters/${await deployment.clientOf(token).cluster.id()}`;
     return { urls: [url], headers: { Authorization: `Bearer ${token}` }, close: deployment.close };
   }
-  const quorate = await Quorate.start();
+  const quorate = await Quorate.start({ properties });
   const gateways = values.spread ? quorate.controllers : [await quorate.active()];
   const urls = gateways.map(({ baseUrl }) => `${baseUrl}/kafka/v3/clusters/${quorate.clusterId}`);
   return { urls, headers: {}, close: () => quorate.close() };
@@ -96,8 +102,6 @@ class Broker extends Connection {
     const { broker_epoch } = JSON.parse(
       await text(await this.send("/brokers", { broker_id, listeners })),
     );
-    void this.#watch(broker_id);
-    while (this.offset < broker_epoch) await waitMs(10);
     await this.#heartbeat(broker_id, broker_epoch);
     const timer = setInterval(
       () => this.#heartbeat(broker_id, broker_epoch),
@@ -106,10 +110,16 @@ class Broker extends Connection {
     timer.unref();
   }
 
+  /** Resolves when the broker has its image. */
+  async startWatch(id: number): Promise<void> {
+    void this.#watch(id);
+    while (this.offset < 0) await waitMs(10);
+  }
+
   async #heartbeat(id: number, broker_epoch: number): Promise<void> {
     const startMs = performance.now();
     try {
-      const body = { broker_epoch, current_metadata_offset: this.offset };
+      const body = { broker_epoch, current_metadata_offset: Math.max(this.offset, broker_epoch) };
       this.isFenced = JSON.parse(
         await text(await this.send(`/brokers/${id}/heartbeats`, body)),
       ).is_fenced;
@@ -155,13 +165,22 @@ function summary(timesMs: readonly number[]): string {
 
 const brokers = Array.from({ length: Number(values.brokers) }, (_, index) => new Broker(index));
 const administrator = new Connection(0);
+
+async function forEachBroker(run: (broker: Broker, id: number) => Promise<void>): Promise<void> {
+  const waiting = brokers.entries();
+  const runNext = async () => {
+    for (const [index, broker] of waiting) await run(broker, FIRST_BROKER_ID + index);
+  };
+  await Promise.all(Array.from({ length: STARTING }, runNext));
+}
+
 try {
   const startMs = performance.now();
-  const waiting = brokers.entries();
-  const startNext = async () => {
-    for (const [index, broker] of waiting) await broker.start(FIRST_BROKER_ID + index);
-  };
-  await Promise.all(Array.from({ length: STARTING }, startNext));
+  await forEachBroker(async (broker, id) => {
+    await broker.start(id);
+    if (values["watch-early"]) await broker.startWatch(id);
+  });
+  if (!values["watch-early"]) await forEachBroker((broker, id) => broker.startWatch(id));
   console.log(
     `${brokers.length} brokers joined in ${((performance.now() - startMs) / 1000).toFixed(1)} s`,
   );

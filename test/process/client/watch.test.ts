@@ -98,8 +98,8 @@ test("quorate watch prints the metadata and its changes, and fails when its toke
     } else await client.accessTokens.revoke(own.token_id);
   }
   expect(printed).toEqual([
-    `${expected[0]} config of all brokers: log.roll.ms 4000 (4 s)`,
-    `${expected[1]} config of all brokers: log.roll.ms 4000 (4 s) → 5000 (5 s)`,
+    `${expected[0]} config of broker defaults: log.roll.ms 4000 (4 s)`,
+    `${expected[1]} config of broker defaults: log.roll.ms 4000 (4 s) → 5000 (5 s)`,
   ]);
   expect([(await closed)[0], errors]).toEqual([77, expect.stringContaining("revoked")]);
 });

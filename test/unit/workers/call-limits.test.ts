@@ -190,3 +190,22 @@ test("feeds that are behind read as few pages at a time as other clients, and sh
   await replyToAll(LARGE_PAGE);
   expect(pending).toEqual([]);
 });
+
+test("a small heartbeat does not wait for the rate of its token, and a large one does", async () => {
+  const { pending, send, replyToAll, verify } = limited();
+  await verify(senderOf("a"));
+  await send(PAGES, page(senderOf("a")));
+  await replyToAll(LARGE_PAGE);
+  const heartbeat = { ...write(senderOf("a")), api: "brokerHeartbeat" } as ApiRequest;
+  await send(1, { ...heartbeat, body: { name: LARGE_TEXT } } as ApiRequest);
+  await send(1, heartbeat);
+  expect(pending.map(({ request }) => request)).toEqual([heartbeat]);
+});
+
+test("the tokens of a thousand brokers and of other clients stay accepted", async () => {
+  const { pending, send, verify } = limited();
+  for (let index = 0; index < 1100; index++) await verify(senderOf(`broker-${index}`));
+  await send(100, write(senderOf("made-up")));
+  await send(1, read(senderOf("broker-0")));
+  expect(pending).toHaveLength(WORK.gatewayUnverifiedCalls + 1);
+});

@@ -7,7 +7,8 @@ import { BoundedCache } from "../../../src/base/bounded-cache.ts";
 import type { Credentials } from "../../../src/controller/api/request-identity.ts";
 
 export class AcceptedTokens {
-  readonly #keys = new BoundedCache<string, true>(1000);
+  /** Each of a thousand brokers can have a token of its own. */
+  readonly #keys = new BoundedCache<string, true>(4000);
 
   has(credentials: Credentials): boolean {
     return this.#keys.get(keyOf(credentials)) === true;

@@ -168,6 +168,39 @@ describe("a watch", () => {
     expect(second).toBe(first);
   });
 
+  test("survives reads with any position or filter, which a voter can relay", async () => {
+    const offset = await createTopic("a");
+    const topicId = (await gateway.get("/topics/a")).body.topic_id;
+    const { cluster } = gateway;
+    const kindOf = (request: ApiRequest) => cluster.api(cluster.leader(), request).kind;
+    const log = {
+      kind: "log",
+      sender: null,
+      form: "changes",
+      maxRecords: 1,
+      maxWaitMs: 0,
+    } as const;
+    const offsets = [-1, 0, 1, offset - 1, offset, Number.MAX_SAFE_INTEGER];
+    expect(offsets.map((fromOffset) => kindOf({ ...log, fromOffset, index: 2 ** 40 }))).toEqual([
+      "offset-refused",
+      "offset-refused",
+      "offset-refused",
+      "log",
+      "offset-refused",
+      "log",
+    ]);
+    for (const after of [null, `[2,"${topicId}",${2 ** 31}]`, `[2,"${"A".repeat(22)}",0]`, "[2,1]"])
+      for (const brokerId of [null, -1, 101, 2 ** 31 - 1])
+        for (const topics of [null, [], ["", "\u0000é", "a", "a"]]) {
+          const read = {
+            what: "image",
+            page: { after, limit: 1 },
+            filter: { brokerId, topics },
+          } as const;
+          expect(["result", "refused"]).toContain(kindOf({ kind: "read", sender: null, read }));
+        }
+  });
+
   test.each([
     ["?topics=", {}, "Allowed: 1 to 100 topic names"],
     ["?topics=a,,b", {}, "Allowed: 1 to 100 topic names"],
