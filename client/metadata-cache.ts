@@ -29,8 +29,11 @@ interface Waiter {
 
 /** The pause after a watch has failed. */
 const PAUSE_MS = 1000;
-/** A retry with the same access token would fail again. */
-const FINAL_STATUSES: readonly unknown[] = [401, 403];
+
+/** Whether an error ends a cache, because a retry with the same access token would fail again. */
+export function isDenial(error: unknown): boolean {
+  return error instanceof QuorateError && (error.status === 401 || error.status === 403);
+}
 
 /** The getters return the items of the image, which must not be changed. They return null for an item that the copy lacks. */
 export class MetadataCache {
@@ -146,8 +149,7 @@ export class MetadataCache {
           this.#apply(update);
         }
       } catch (error) {
-        const isDenied = error instanceof QuorateError && FINAL_STATUSES.includes(error.status);
-        if (isDenied || after === undefined) this.#end(error);
+        if (isDenial(error) || after === undefined) this.#end(error);
         if (after !== undefined) this.#report(error);
         await sleep(PAUSE_MS, signal);
       }

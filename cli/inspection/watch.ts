@@ -1,11 +1,13 @@
 // `quorate watch`: prints the metadata and then each change, one item per line.
 
 import type { MetadataChange } from "../../client/generated/types.ts";
-import { MetadataCache, type QuorateClient } from "../../client/quorate-client.ts";
+import { isDenial, MetadataCache } from "../../client/metadata-cache.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
 import { changeLine } from "../../client/sentences/changes.ts";
+import { explain } from "../../host/output/explain.ts";
 import { printable } from "../../host/output/table.ts";
 import { logJson } from "../../src/base/log-json.ts";
-import { isJson, write } from "../command/output.ts";
+import { isJson, note, write } from "../command/output.ts";
 import { stopSignal } from "../command/stop-signal.ts";
 
 interface WatchOptions {
@@ -14,7 +16,7 @@ interface WatchOptions {
   readonly changesOnly: boolean;
 }
 
-/** Runs until a signal stops it. Throws when the gateway refuses the watch, or is unreachable for the time limit of a request. */
+/** Runs until a signal stops it. Throws when it gets no first image, and when its token or permission is revoked. */
 export async function printWatch(client: QuorateClient, options: WatchOptions): Promise<void> {
   const cache = new MetadataCache(client, { brokerId: options.broker, topics: options.topics });
   let isHidden = options.changesOnly;
@@ -26,9 +28,14 @@ export async function printWatch(client: QuorateClient, options: WatchOptions): 
     }
     isHidden = false;
   });
-  const failure = new Promise((_, reject) => cache.onError(reject));
+  cache.onError((error) => {
+    if (!isDenial(error)) note(`${explain(error)} Reconnecting.`);
+  });
   try {
-    await Promise.race([stopSignal(), cache.start().then(() => failure)]);
+    await Promise.race([
+      stopSignal(),
+      cache.start().then(() => cache.waitFor(Number.POSITIVE_INFINITY)),
+    ]);
   } finally {
     await cache.close();
   }

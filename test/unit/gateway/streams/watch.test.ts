@@ -180,7 +180,8 @@ describe("a watch", () => {
       maxRecords: 1,
       maxWaitMs: 0,
     } as const;
-    const offsets = [-1, 0, 1, offset - 1, offset, Number.MAX_SAFE_INTEGER];
+    const { base_offset } = (await gateway.get("/log/batch")).body;
+    const offsets = [-1, 0, 1, base_offset, offset, Number.MAX_SAFE_INTEGER];
     expect(offsets.map((fromOffset) => kindOf({ ...log, fromOffset, index: 2 ** 40 }))).toEqual([
       "offset-refused",
       "offset-refused",
