@@ -63,7 +63,10 @@ async function checkBody(response: Response, at: string, mediaType: string): Pro
       return;
     }
     case "text/event-stream":
-      expect(await readSome(response, (text) => text.includes("data: "))).toContain("id: 0\n");
+      // The feed begins with the first record. The watch has an id only at the end of its image.
+      expect(await readSome(response, (text) => text.includes("data: "))).toMatch(
+        /^id: 0\n|^id: \d.*\ndata: \{"type":"COMMIT"/m,
+      );
       return;
     default:
       expect((await response.arrayBuffer()).byteLength).toBeGreaterThan(0);
