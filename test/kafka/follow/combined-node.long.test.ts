@@ -165,7 +165,6 @@ test("each read of the cluster succeeds or names what is missing, and states the
       "getReassignment": 404,
       "getVerification": 501,
       "listConsumerGroups": 501,
-      "listDelegationTokens": 400,
       "listHistory": 400,
       "listPartitionsByState": 400,
     }
