@@ -2,7 +2,7 @@
 
 import { beforeEach, describe, expect, test } from "vitest";
 import type { WatchEvent } from "../../../../client/generated/types.ts";
-import type { ApiReply } from "../../../../src/controller/call-table.ts";
+import type { ApiReply, ApiRequest } from "../../../../src/controller/call-table.ts";
 import { imageAt } from "../../../harness/watched-image.ts";
 import { liveClient } from "../../client/live-client.ts";
 import { NO_RETENTION } from "../../controller/storage/snapshot-cluster.ts";
@@ -168,6 +168,40 @@ describe("a watch", () => {
     expect(second).toBe(first);
   });
 
+  test("survives reads with any position or filter, which a voter can relay", async () => {
+    const offset = await createTopic("a");
+    const topicId = (await gateway.get("/topics/a")).body.topic_id;
+    const { cluster } = gateway;
+    const kindOf = (request: ApiRequest) => cluster.api(cluster.leader(), request).kind;
+    const log = {
+      kind: "log",
+      sender: null,
+      form: "changes",
+      maxRecords: 1,
+      maxWaitMs: 0,
+    } as const;
+    const { base_offset } = (await gateway.get("/log/batch")).body;
+    const offsets = [-1, 0, 1, base_offset, offset, Number.MAX_SAFE_INTEGER];
+    expect(offsets.map((fromOffset) => kindOf({ ...log, fromOffset, index: 2 ** 40 }))).toEqual([
+      "offset-refused",
+      "offset-refused",
+      "offset-refused",
+      "log",
+      "offset-refused",
+      "log",
+    ]);
+    for (const after of [null, `[2,"${topicId}",${2 ** 31}]`, `[2,"${"A".repeat(22)}",0]`, "[2,1]"])
+      for (const brokerId of [null, -1, 101, 2 ** 31 - 1])
+        for (const topics of [null, [], ["", "\u0000é", "a", "a"]]) {
+          const read = {
+            what: "image",
+            page: { after, limit: 1 },
+            filter: { brokerId, topics },
+          } as const;
+          expect(["result", "refused"]).toContain(kindOf({ kind: "read", sender: null, read }));
+        }
+  });
+
   test.each([
     ["?topics=", {}, "Allowed: 1 to 100 topic names"],
     ["?topics=a,,b", {}, "Allowed: 1 to 100 topic names"],
@@ -194,6 +228,29 @@ test("a watch whose offset is cleaned sends a new image, in an open stream and i
   const next = await watch("?topics=a", { "Last-Event-ID": stream.lastId() });
   expect(await next.reader.until((text) => text.length > 20)).toBe("retry: 100\n\n: heartbeat\n\n");
 });
+
+test.each([
+  ["the default memory", {}],
+  ["the memory of a machine", { "quorate.client.buffer.max.bytes": String(100 * 1024 * 1024) }],
+])(
+  "with %s, 1,000 watches of one principal can wait, and fewer than the host's limit of calls",
+  async (_, properties) => {
+    await start(properties);
+    await (
+      await watch("?broker=101", {
+        "CF-Connecting-IP": "2001:db8:1111:2222:3333:4444:5555:6666",
+        Authorization: `Bearer ${await gateway.makeToken("User:a")}`,
+      })
+    ).reader.until((text) => text.includes("heartbeat"));
+    const read = gateway.requests.findLast(({ kind }) => kind === "log") as ApiRequest;
+    const { cluster } = gateway;
+    const leader = cluster.leader();
+    const replies = Array.from({ length: 1200 }, () => cluster.call(leader, read));
+    cluster.run(10);
+    expect(replies.slice(0, 1000).filter((reply) => reply() !== null)).toEqual([]);
+    expect(replies.at(-1)?.()).toMatchObject({ error: "THROTTLING_QUOTA_EXCEEDED" });
+  },
+);
 
 describe("with an authorizer, a watch", () => {
   const acl = (operation: string, topic?: string) => ({
