@@ -4,6 +4,7 @@
  * passed as the value of that field.
  */
 
+import type { RecordedExample } from "../workers/gateway/docs/openapi.ts";
 import {
   capitalized,
   comment,
@@ -19,6 +20,7 @@ import {
 /** An endpoint whose route names a method. */
 interface Method extends Endpoint {
   readonly method: string;
+  readonly path: string;
   /** Such as "topics.create". */
   readonly client: string;
 }
@@ -63,9 +65,7 @@ ${areas.map(({ name, type }) => `this.${name} = new ${type}(calls);`).join("\n")
 }
 
 function methodSource(endpoint: Method, schemas: Schemas): string {
-  const own = endpoint.parameters.filter(
-    (one) => one.in !== "header" && !COMMON_PARAMETERS.includes(one.name),
-  );
+  const own = ownParameters(endpoint);
   const body = bodyOf(endpoint);
   const optional = own.filter(({ required }) => !required);
   const signature = [
@@ -87,6 +87,47 @@ function methodSource(endpoint: Method, schemas: Schemas): string {
   return `${documentationOf(endpoint)}${name}(${signature.join()}): ${result} {
 return this.calls.${call}("${endpoint.operationId}", {${input.join()}}, options);
 }`;
+}
+
+function ownParameters({ parameters }: Method): Parameter[] {
+  return parameters.filter((one) => one.in !== "header" && !COMMON_PARAMETERS.includes(one.name));
+}
+
+/** The statement that sends an example request with the generated method. */
+export function clientCall(
+  endpoint: Method,
+  { target, body }: RecordedExample,
+  schemas: Schemas,
+): string {
+  const url = new URL(target, "http://any");
+  const pattern = new RegExp(endpoint.path.replaceAll(/\{(\w+)\}/g, "(?<$1>[^/]+)"));
+  const given = { ...pattern.exec(url.pathname)?.groups, ...Object.fromEntries(url.searchParams) };
+  const argumentOf = ({ name, schema }: Parameter): unknown =>
+    schema.type === "string" ? given[name] : JSON.parse(given[name] ?? "");
+  const own = ownParameters(endpoint).filter(({ name }) => name in given);
+  const options = own
+    .filter((one) => !one.required)
+    .map((one) => [camelCase(one.name), argumentOf(one)]);
+  const values = [
+    ...own.filter((one) => one.required).map(argumentOf),
+    ...(body === undefined
+      ? []
+      : bodyOf(endpoint)?.input === "body"
+        ? [body]
+        : Object.values(body ?? {})),
+    ...(options.length === 0 ? [] : [Object.fromEntries(options)]),
+  ];
+  const isList = callOf(endpoint, schemas) === "list";
+  return `await client.${endpoint.client}(${values.map(literal).join(", ")})${isList ? ".all()" : ""};`;
+}
+
+function literal(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(literal).join(", ")}]`;
+  if (typeof value !== "object" || value === null) return JSON.stringify(value);
+  const members = Object.entries(value).map(
+    ([key, inner]) => `${/^\w+$/.test(key) ? key : `"${key}"`}: ${literal(inner)}`,
+  );
+  return `{ ${members.join(", ")} }`;
 }
 
 function documentationOf({ summary, description = "", responses }: Method): string {

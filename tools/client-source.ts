@@ -2,13 +2,13 @@
 
 import { execFileSync } from "node:child_process";
 import { createRequire } from "node:module";
-import { openApiDocument } from "../workers/gateway/docs/openapi.ts";
 import { DEPLOYMENT_ROUTES } from "../workers/gateway/registry/deployment-routes.ts";
 import { areasSource } from "./client-methods.ts";
 import {
+  apiDocument,
   comment,
-  type Document,
   type Endpoint,
+  endpointsOf,
   JSON_TYPE,
   requestTypeName,
   responseTypeOf,
@@ -31,19 +31,18 @@ export type LogRecord<T extends LogRecordType = LogRecordType> = {
 
 /** The generated files, by their paths in client/. */
 export function clientSource(): Readonly<Record<string, string>> {
-  const { paths, components } = openApiDocument(DEPLOYMENT_ROUTES) as unknown as Document;
-  const endpoints = Object.entries(paths).flatMap(([path, methods]) =>
-    Object.entries(methods)
-      .map(([method, endpoint]) => ({ ...endpoint, path, method: method.toUpperCase() }))
-      // Endpoints that only brokers can serve have no successful response.
-      .filter((endpoint) => responseTypeOf(endpoint) !== null),
-  );
+  const document = apiDocument();
+  const { components } = document;
+  // Endpoints that only brokers can serve have no successful response.
+  const endpoints = endpointsOf(document).filter((endpoint) => responseTypeOf(endpoint) !== null);
   const responses = endpoints.map((one) => `${one.operationId}: ${responseTypeOf(one)};`);
   const rows = endpoints.map(({ operationId, method, path, parameters }) => {
     const flagFor = (parameter: string, flag: string) =>
       parameters.some(({ name }) => name === parameter) ? `, ${flag}: true` : "";
     const flags = flagFor("Idempotency-Key", "takesKey") + flagFor("at_offset", "takesOffset");
-    return `${operationId}: { method: "${method}", path: "${path}"${flags} },`;
+    const maxPageSize = parameters.find(({ name }) => name === "page_size")?.schema.maximum;
+    const size = maxPageSize === undefined ? "" : `, maxPageSize: ${maxPageSize}`;
+    return `${operationId}: { method: "${method}", path: "${path}"${flags}${size} },`;
   });
   const schemas = Object.entries(components.schemas)
     // The client turns error responses into a QuorateError.

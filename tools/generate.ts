@@ -3,22 +3,30 @@
  * instead, and with `interface` the names that later releases must keep.
  */
 
+import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
-import { clientSource } from "./client-source.ts";
-import { referencePages } from "./reference/reference-pages.ts";
-import { RECORDED_INTERFACE, stableInterface } from "./reference/stable-interface.ts";
+import { fileURLToPath } from "node:url";
+
+const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 
 if (process.argv[2] === "pictures") {
   // By URL, because that file is checked with the types of the browser.
   await import(new URL("pictures.ts", import.meta.url).href);
 } else if (process.argv[2] === "interface") {
+  const { RECORDED_INTERFACE, stableInterface } = await import("./reference/stable-interface.ts");
   writeFileSync(RECORDED_INTERFACE, stableInterface());
 } else {
-  for (const [name, page] of Object.entries(referencePages())) {
-    writeFileSync(new URL(`../docs/${name}`, import.meta.url), page);
-  }
+  // Each step reads the result of the previous one, so its module is loaded only then.
+  const examples = pathOf("../workers/gateway/docs/examples.json");
+  const recorder = [...process.execArgv, pathOf("reference/record-examples.ts")];
+  writeFileSync(examples, execFileSync(process.execPath, recorder));
+  const { clientSource } = await import("./client-source.ts");
   for (const [name, source] of Object.entries(clientSource())) {
-    writeFileSync(new URL(`../client/${name}`, import.meta.url), source);
+    writeFileSync(pathOf(`../client/${name}`), source);
+  }
+  const { referencePages } = await import("./reference/reference-pages.ts");
+  for (const [name, page] of Object.entries(referencePages())) {
+    writeFileSync(pathOf(`../docs/${name}`), page);
   }
   const { COMMAND_REFERENCE, commandReference } = await import("./command-reference.ts");
   writeFileSync(COMMAND_REFERENCE, commandReference());

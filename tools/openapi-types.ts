@@ -1,5 +1,8 @@
 /** The parts of an OpenAPI document that the generators read, and the TypeScript types of its schemas. */
 
+import { openApiDocument } from "../workers/gateway/docs/openapi.ts";
+import { DEPLOYMENT_ROUTES } from "../workers/gateway/registry/deployment-routes.ts";
+
 export interface Schema {
   readonly $ref?: string;
   readonly const?: unknown;
@@ -13,9 +16,14 @@ export interface Schema {
   readonly additionalProperties?: Schema | boolean;
   readonly description?: string;
   readonly default?: unknown;
+  readonly format?: string;
+  readonly minimum?: number;
+  readonly maximum?: number;
 }
 
-type Content = Readonly<Record<string, { readonly schema: Schema }>>;
+type Content = Readonly<
+  Record<string, { readonly schema: Schema; readonly "x-oai-itemSchema"?: Schema }>
+>;
 
 export interface Parameter {
   readonly name: string;
@@ -28,6 +36,7 @@ export interface Parameter {
 /** OpenAPI's Operation Object. */
 export interface Endpoint {
   readonly operationId: string;
+  readonly tags: readonly string[];
   readonly summary: string;
   readonly description?: string;
   readonly parameters: readonly Parameter[];
@@ -38,8 +47,24 @@ export interface Endpoint {
 }
 
 export interface Document {
+  readonly tags: readonly { readonly name: string; readonly description: string }[];
   readonly paths: Readonly<Record<string, Readonly<Record<string, Endpoint>>>>;
   readonly components: { readonly schemas: Readonly<Record<string, Schema>> };
+}
+
+/** The document of a deployment with a registry, which has all routes. */
+export function apiDocument(): Document {
+  return JSON.parse(JSON.stringify(openApiDocument(DEPLOYMENT_ROUTES)));
+}
+
+export function endpointsOf({ paths }: Document): (Endpoint & { path: string; method: string })[] {
+  return Object.entries(paths).flatMap(([path, methods]) =>
+    Object.entries(methods).map(([method, one]) => ({
+      ...one,
+      path,
+      method: method.toUpperCase(),
+    })),
+  );
 }
 
 export const JSON_TYPE = "application/json";

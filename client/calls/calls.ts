@@ -74,8 +74,10 @@ export class Calls {
     input: RequestParts = {},
     { pageSize, ...options }: ListOptions & ConditionalReadOptions = {},
   ): Listing<Responses[I]> {
+    // Without a size, the first response would be the complete list.
+    const size = pageSize ?? endpointOf(id).maxPageSize;
     return new Listing((pageToken) => {
-      const query = { ...input.query, page_size: pageSize, page_token: pageToken };
+      const query = { ...input.query, page_size: size, page_token: pageToken };
       return this.call(id, { ...input, query }, options);
     });
   }

@@ -159,11 +159,13 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/quorum/elections",
     takesOffset: true,
+    maxPageSize: 100,
   },
   listQuorumVoterSets: {
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/quorum/voter-sets",
     takesOffset: true,
+    maxPageSize: 100,
   },
   listControllers: {
     method: "GET",
@@ -205,8 +207,9 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/history",
     takesOffset: true,
+    maxPageSize: 100,
   },
-  getDiff: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/diff" },
+  getDiff: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/diff", maxPageSize: 4000 },
   getCounts: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/counts", takesOffset: true },
   getReplicaCounts: {
     method: "GET",
@@ -217,6 +220,7 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/partitions",
     takesOffset: true,
+    maxPageSize: 1000,
   },
   checkStop: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/stop-check" },
   enableMaintenance: {
@@ -256,6 +260,7 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/brokers/-/configs",
     takesOffset: true,
+    maxPageSize: 100,
   },
   listBrokerConfigs: {
     method: "GET",
@@ -315,16 +320,19 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/partitions",
     takesOffset: true,
+    maxPageSize: 1000,
   },
   listBrokerReplicas: {
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/partition-replicas",
     takesOffset: true,
+    maxPageSize: 1000,
   },
   listAllTopicConfigs: {
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/topics/-/configs",
     takesOffset: true,
+    maxPageSize: 100,
   },
   alterConfigsOfTopics: {
     method: "POST",
@@ -360,6 +368,7 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/groups",
     takesOffset: true,
+    maxPageSize: 1000,
   },
   listGroupConfigs: {
     method: "GET",
@@ -390,6 +399,7 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/client-metrics",
     takesOffset: true,
+    maxPageSize: 1000,
   },
   listClientMetricsConfigs: {
     method: "GET",
@@ -420,11 +430,13 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/topics/-/partitions/-/reassignment",
     takesOffset: true,
+    maxPageSize: 1000,
   },
   listTopicReassignments: {
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/topics/{topic_name}/partitions/-/reassignment",
     takesOffset: true,
+    maxPageSize: 1000,
   },
   alterReassignments: {
     method: "POST",
@@ -446,7 +458,12 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     path: "/kafka/v3/clusters/{cluster_id}/topics/{topic_name}/partitions/{partition_id}/reassignment",
     takesKey: true,
   },
-  listTopics: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/topics", takesOffset: true },
+  listTopics: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/topics",
+    takesOffset: true,
+    maxPageSize: 1000,
+  },
   createTopic: { method: "POST", path: "/kafka/v3/clusters/{cluster_id}/topics", takesKey: true },
   getTopic: {
     method: "GET",
@@ -467,6 +484,7 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/topics/{topic_name}/partitions",
     takesOffset: true,
+    maxPageSize: 1000,
   },
   getPartition: {
     method: "GET",
@@ -492,6 +510,7 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/reassignment-plan",
     takesOffset: true,
+    maxPageSize: 5000,
   },
   listOperations: {
     method: "GET",
@@ -521,7 +540,11 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/tasks/remove-broker",
     takesOffset: true,
   },
-  listAccessTokens: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/access-tokens" },
+  listAccessTokens: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/access-tokens",
+    maxPageSize: 1000,
+  },
   createAccessToken: { method: "POST", path: "/kafka/v3/clusters/{cluster_id}/access-tokens" },
   getAccessToken: {
     method: "GET",
@@ -536,7 +559,12 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     path: "/kafka/v3/clusters/{cluster_id}/access-tokens/{token_id}/rotation",
   },
   getCaller: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/caller" },
-  searchAcls: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/acls", takesOffset: true },
+  searchAcls: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/acls",
+    takesOffset: true,
+    maxPageSize: 1000,
+  },
   createAcl: { method: "POST", path: "/kafka/v3/clusters/{cluster_id}/acls", takesKey: true },
   deleteAcls: { method: "DELETE", path: "/kafka/v3/clusters/{cluster_id}/acls", takesKey: true },
   createAcls: {
@@ -548,6 +576,7 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/scram-users",
     takesOffset: true,
+    maxPageSize: 1000,
   },
   getScramUser: {
     method: "GET",
@@ -573,6 +602,7 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/client-quotas",
     takesOffset: true,
+    maxPageSize: 1000,
   },
   alterClientQuotas: {
     method: "POST",
@@ -611,7 +641,7 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
   isAlive: { method: "GET", path: "/livez" },
   isReady: { method: "GET", path: "/readyz" },
   getMetrics: { method: "GET", path: "/metrics" },
-  listRegisteredClusters: { method: "GET", path: "/registry/clusters" },
+  listRegisteredClusters: { method: "GET", path: "/registry/clusters", maxPageSize: 1000 },
   getRegisteredCluster: { method: "GET", path: "/registry/clusters/{cluster_name}" },
   registerCluster: { method: "PUT", path: "/registry/clusters/{cluster_name}" },
   updateCluster: { method: "PATCH", path: "/registry/clusters/{cluster_name}" },

@@ -12,19 +12,42 @@ export type LogRecord<T extends LogRecordType = LogRecordType> = {
   };
 }[T];
 
+export interface ResourceMetadata {
+  /** The URL of this object. */
+  readonly self: string;
+  /** The name of the resource in the notation of Confluent's API. */
+  readonly resource_name: string;
+}
+
+export interface ListMetadata {
+  /** The URL of this object. */
+  readonly self: string;
+  /** The URL of the next page; null at the end of the list. */
+  readonly next: string | null;
+}
+
+/** A link to the resource of this name. */
+export interface Relationship {
+  /** The URL of the resource. */
+  readonly related: string;
+}
+
 export interface KafkaCluster {
+  /** The type of this object. */
   readonly kind: "KafkaCluster";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
-  readonly controller: { readonly related: string };
-  readonly acls: { readonly related: string };
-  readonly brokers: { readonly related: string };
-  readonly broker_configs: { readonly related: string };
-  readonly consumer_groups: { readonly related: string };
-  readonly topics: { readonly related: string };
-  readonly partition_reassignments: { readonly related: string };
-  readonly quorum: { readonly related: string };
-  readonly log: { readonly related: string };
+  readonly controller: Relationship;
+  readonly acls: Relationship;
+  readonly brokers: Relationship;
+  readonly broker_configs: Relationship;
+  readonly consumer_groups: Relationship;
+  readonly topics: Relationship;
+  readonly partition_reassignments: Relationship;
+  readonly quorum: Relationship;
+  readonly log: Relationship;
   /** Absent in lists. */
   readonly controller_id?: number | undefined;
   /** Absent in lists. */
@@ -37,40 +60,57 @@ export interface KafkaCluster {
 }
 
 export interface KafkaClusterList {
+  /** The type of this object. */
   readonly kind: "KafkaClusterList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly KafkaCluster[];
 }
 
 export interface KafkaClusterCreated {
+  /** The type of this object. */
   readonly kind: "KafkaCluster";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
   /** Only in a deployment with a registry. */
   readonly name?: string | undefined;
   /** The base URL of the cluster's API. */
   readonly url?: string | undefined;
+  /** The command that connects Kafka brokers to this cluster. */
   readonly bridge_command?: string | undefined;
+  /** The controllers that elect the leader and commit records. */
   readonly voters: readonly {
+    /** The node id of the controller. */
     readonly controller_id: number;
+    /** The id of the log directory, a Kafka UUID. */
     readonly directory_id: string;
+    /** The IP address of the client, or * for any. */
     readonly host: string;
+    /** The TCP port. */
     readonly port: number;
   }[];
+  /** The level of each feature, by its name. */
   readonly features: { readonly [name: string]: number };
   /** The first access token. Repeating the request returns it again while it is valid. */
   readonly access_token?: string | undefined;
 }
 
 export interface RestoreProgress {
+  /** The node ids of the controllers. */
   readonly controller_ids: readonly number[];
+  /** Whether the controllers enforce ACLs. */
   readonly has_authorizer: boolean;
+  /** Whether requests need an access token. */
   readonly is_authentication_required: boolean;
   /** Those that are not restored yet. */
   readonly empty_controller_ids: readonly number[];
 }
 
 export interface RestoredCluster {
+  /** The id of the cluster. */
   readonly cluster_id: string;
   /** The epoch of the records that follow the snapshot. */
   readonly epoch: number;
@@ -79,49 +119,77 @@ export interface RestoredCluster {
 }
 
 export interface MetadataId {
+  /** The id of the cluster. */
   readonly id: string;
+  /** The id again, in the form of Confluent's API. */
   readonly scope: {
+    /** Always empty. */
     readonly path: readonly string[];
-    readonly clusters: { readonly "kafka-cluster": string };
+    /** The id of the cluster, by its type. */
+    readonly clusters: {
+      /** The id of the cluster. */
+      readonly "kafka-cluster": string;
+    };
   };
 }
 
 export interface Health {
+  /** Always ok. A failed check has an error response. */
   readonly status: "ok";
   /** The active controller; only in the response of /readyz. */
   readonly controller_id?: number | undefined;
 }
 
 export interface KafkaBroker {
+  /** The type of this object. */
   readonly kind: "KafkaBroker";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The id of the broker. */
   readonly broker_id: number;
   /** The host of the first listener. */
   readonly host: string | null;
   /** The port of the first listener. */
   readonly port: number | null;
+  /** The rack of the broker; null without one. */
   readonly rack: string | null;
+  /** The epoch of the broker's registration, which is the offset of its record. */
   readonly broker_epoch: number;
+  /** A Kafka UUID that is new for each start of the process. */
   readonly incarnation_id: string;
+  /** Whether the broker is fenced. A fenced broker leads no partition and cannot join an ISR. */
   readonly is_fenced: boolean;
+  /** Whether the broker hands over its partitions in order to stop. */
   readonly is_in_controlled_shutdown: boolean;
   /** Absent without a maintenance. The broker can be stopped in the state drained. */
   readonly maintenance?:
     | {
+        /** How far the maintenance is. */
         readonly state: "draining" | "drained" | "recovering" | "returning";
+        /** The name under which a client has reserved the broker. */
         readonly holder: string;
       }
     | undefined;
+  /** The addresses at which the node accepts connections. */
   readonly listeners: readonly {
+    /** The name of the listener. */
     readonly name: string;
+    /** The host name or IP address. */
     readonly host: string;
+    /** The TCP port. */
     readonly port: number;
+    /** Kafka's name of the protocol, such as PLAINTEXT or SASL_SSL. */
     readonly security_protocol: string;
   }[];
+  /** The range of levels that the node supports for each feature. */
   readonly features: readonly {
+    /** The name of the feature. */
     readonly name: string;
+    /** The lowest supported level. */
     readonly min_version: number;
+    /** The highest supported level. */
     readonly max_version: number;
   }[];
   /**
@@ -129,86 +197,134 @@ export interface KafkaBroker {
    * of the active controller if that is shorter; null without a session.
    */
   readonly heartbeat_age_ms?: number | null | undefined;
+  /** The ids of the broker's log directories. */
   readonly log_dirs: readonly string[];
-  readonly configs: { readonly related: string };
-  readonly partition_replicas: { readonly related: string };
+  readonly configs: Relationship;
+  readonly partition_replicas: Relationship;
 }
 
 export interface KafkaBrokerList {
+  /** The type of this object. */
   readonly kind: "KafkaBrokerList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly KafkaBroker[];
 }
 
 export interface KafkaBrokerRegistration {
+  /** The type of this object. */
   readonly kind: "KafkaBrokerRegistration";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The id of the broker. */
   readonly broker_id: number;
+  /** The epoch of the broker's registration, which is the offset of its record. */
   readonly broker_epoch: number;
+  /** A Kafka UUID that is new for each start of the process. */
   readonly incarnation_id: string;
+  /** The ids of the broker's log directories. */
   readonly log_dirs: readonly string[];
 }
 
 export interface KafkaBrokerUnregistration {
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The id of the broker. */
   readonly broker_id: number;
 }
 
 export interface KafkaBrokerHeartbeat {
+  /** The type of this object. */
   readonly kind: "KafkaBrokerHeartbeat";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** Whether the broker has read the log up to its own registration. */
   readonly is_caught_up: boolean;
+  /** Whether the broker is fenced. A fenced broker leads no partition and cannot join an ISR. */
   readonly is_fenced: boolean;
+  /** Whether the controlled shutdown is complete, so that the broker can stop. */
   readonly should_shut_down: boolean;
 }
 
 export interface KafkaController {
+  /** The type of this object. */
   readonly kind: "KafkaController";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The node id of the controller. */
   readonly controller_id: number;
+  /** A Kafka UUID that is new for each start of the process. */
   readonly incarnation_id: string;
+  /** The addresses at which the node accepts connections. */
   readonly listeners: readonly {
+    /** The name of the listener. */
     readonly name: string;
+    /** The host name or IP address. */
     readonly host: string;
+    /** The TCP port. */
     readonly port: number;
+    /** Kafka's name of the protocol, such as PLAINTEXT or SASL_SSL. */
     readonly security_protocol: string;
   }[];
+  /** The range of levels that the node supports for each feature. */
   readonly features: readonly {
+    /** The name of the feature. */
     readonly name: string;
+    /** The lowest supported level. */
     readonly min_version: number;
+    /** The highest supported level. */
     readonly max_version: number;
   }[];
 }
 
 export interface KafkaControllerList {
+  /** The type of this object. */
   readonly kind: "KafkaControllerList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly KafkaController[];
 }
 
 export interface KafkaFeature {
+  /** The type of this object. */
   readonly kind: "KafkaFeature";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The name of the feature, such as metadata.version. */
   readonly feature_name: string;
   /** 0 when the feature is not finalized. */
   readonly finalized_level: number;
+  /** The lowest level that the controller supports; null for a feature that it does not know. */
   readonly min_supported_level: number | null;
+  /** The highest level that the controller supports; null for a feature that it does not know. */
   readonly max_supported_level: number | null;
 }
 
 export interface KafkaFeatureList {
+  /** The type of this object. */
   readonly kind: "KafkaFeatureList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly KafkaFeature[];
 }
 
 export interface QuorumReplica {
+  /** The node id of the controller or broker. */
   readonly replica_id: number;
+  /** The id of the log directory, a Kafka UUID. */
   readonly directory_id: string;
+  /** Whether this replica is the leader. */
   readonly is_leader: boolean;
   /** -1 when unknown to the leader. */
   readonly log_end_offset: number;
@@ -221,6 +337,7 @@ export interface QuorumReplica {
 }
 
 export interface ControllerFault {
+  /** The name of the fault. */
   readonly name:
     | "state-damaged"
     | "log-damaged"
@@ -250,25 +367,36 @@ export interface ControllerFault {
 }
 
 export interface KafkaQuorum {
+  /** The type of this object. */
   readonly kind: "KafkaQuorum";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The node id of the leader, which is the active controller. */
   readonly leader_id: number;
+  /** The epoch of the quorum, which increases with each election. */
   readonly leader_epoch: number;
+  /** The end of the committed log, exclusive. */
   readonly high_watermark: number;
   /** The number of elections in the log. */
   readonly election_count: number;
   /** The last ten, newest first. */
   readonly elections: readonly {
+    /** The node id of the leader, which is the active controller. */
     readonly leader_id: number;
+    /** The epoch of the quorum, which increases with each election. */
     readonly leader_epoch: number;
     /** The first offset of this epoch. */
     readonly offset: number;
+    /** The time at which it happened, in milliseconds since 1970. */
     readonly timestamp_ms: number;
   }[];
   /** The last change of the leader as the responding controller has seen it. */
   readonly last_leader_change: {
+    /** The node id of the leader, which is the active controller. */
     readonly leader_id: number;
+    /** The epoch of the quorum, which increases with each election. */
     readonly leader_epoch: number;
     /**
      * Why the controller lost the previous leader: started, leader-unreachable, leader-silent,
@@ -276,15 +404,22 @@ export interface KafkaQuorum {
      * higher-epoch.
      */
     readonly cause: string;
+    /** The time at which it happened, in milliseconds since 1970. */
     readonly timestamp_ms: number;
     /** How long the previous leader had been silent; null if that is unknown. */
     readonly since_contact_ms: number | null;
   } | null;
+  /** The controllers that elect the leader and commit records. */
   readonly voters: readonly QuorumReplica[];
+  /** The brokers and other controllers that fetch the log without voting. */
   readonly observers: readonly QuorumReplica[];
+  /** The address at which brokers reach each voter. */
   readonly endpoints: readonly {
+    /** The node id of the controller. */
     readonly controller_id: number;
+    /** The host name or IP address. */
     readonly host: string;
+    /** The TCP port. */
     readonly port: number;
   }[];
   /**
@@ -292,45 +427,66 @@ export interface KafkaQuorum {
    * quorum also after their removal. Empty with `quorate controller`.
    */
   readonly bootstrap_endpoints: readonly {
+    /** The node id of the controller. */
     readonly controller_id: number;
+    /** The host name or IP address. */
     readonly host: string;
+    /** The TCP port. */
     readonly port: number;
   }[];
 }
 
 export interface KafkaQuorumElectionList {
+  /** The type of this object. */
   readonly kind: "KafkaQuorumElectionList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly {
+    /** The node id of the leader, which is the active controller. */
     readonly leader_id: number;
+    /** The epoch of the quorum, which increases with each election. */
     readonly leader_epoch: number;
     /** The first offset of this epoch. */
     readonly offset: number;
+    /** The time at which it happened, in milliseconds since 1970. */
     readonly timestamp_ms: number;
+    /** The node ids of the voters. */
     readonly voter_ids: readonly number[];
+    /** The voters that have voted for the leader. */
     readonly granting_voter_ids: readonly number[];
     readonly cause?: Cause | undefined;
   }[];
 }
 
 export interface KafkaQuorumVoterSetList {
+  /** The type of this object. */
   readonly kind: "KafkaQuorumVoterSetList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly {
     /** Below log_start_offset for the voters of the snapshot at which the log starts. */
     readonly offset: number;
+    /** The time at which it happened, in milliseconds since 1970. */
     readonly timestamp_ms: number;
+    /** The node ids of the voters. */
     readonly voter_ids: readonly number[];
     readonly change?: VoterSetChange | undefined;
     readonly cause?: Cause | undefined;
   }[];
+  /** The offset of the first record in the log. */
   readonly log_start_offset: number;
 }
 
 export interface KafkaQuorumMemberList {
+  /** The type of this object. */
   readonly kind: "KafkaQuorumMemberList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly {
+    /** The node id of the controller. */
     readonly controller_id: number;
     /** Null when the controller does not respond. */
     readonly state: {
@@ -341,12 +497,15 @@ export interface KafkaQuorumMemberList {
       readonly role: string;
       /** -1 when the controller knows no leader. */
       readonly leader_id: number;
+      /** The epoch of the quorum, which increases with each election. */
       readonly leader_epoch: number;
       /** -1 when it has not voted in this epoch. */
       readonly voted_id: number;
       /** -1 when unknown. */
       readonly high_watermark: number;
+      /** The end of the controller's log, exclusive. */
       readonly log_end_offset: number;
+      /** The leader epoch of the last record in the controller's log. */
       readonly log_end_epoch: number;
       /**
        * Why the voter withholds its candidacy or its vote, for example start-wait. Absent when it
@@ -371,16 +530,22 @@ export interface KafkaQuorumMemberList {
 }
 
 export interface KafkaClusterCounts {
+  /** The type of this object. */
   readonly kind: "KafkaClusterCounts";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The number of topics. */
   readonly topics: number;
+  /** The number of partitions. */
   readonly partitions: number;
   /**
    * True if topics and partitions are lower bounds, which needs allow_partial. The other
    * counts are always exact.
    */
   readonly is_partial: boolean;
+  /** The number of partitions without a leader. */
   readonly offline_partitions: number;
   /** Without offline partitions. */
   readonly under_replicated_partitions: number;
@@ -396,31 +561,48 @@ export interface KafkaClusterCounts {
   readonly under_min_isr_partitions: number | null;
   /** Without offline partitions. */
   readonly non_preferred_leader_partitions: number;
+  /** The number of partitions with a reassignment in progress. */
   readonly reassigning_partitions: number;
+  /** The number of brokers that are neither fenced nor shutting down. */
   readonly active_brokers: number;
+  /** The number of fenced brokers. */
   readonly fenced_brokers: number;
+  /** The number of brokers in a controlled shutdown. */
   readonly shutting_down_brokers: number;
 }
 
 export interface KafkaQuorumLeader {
+  /** The type of this object. */
   readonly kind: "KafkaQuorumLeader";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The node id of the leader, which is the active controller. */
   readonly leader_id: number;
+  /** The epoch of the quorum, which increases with each election. */
   readonly leader_epoch: number;
 }
 
 export interface KafkaQuorumVoterList {
+  /** The type of this object. */
   readonly kind: "KafkaQuorumVoterList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly QuorumReplica[];
 }
 
 export interface KafkaStopCheck {
+  /** The type of this object. */
   readonly kind: "KafkaStopCheck";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The brokers that were checked. */
   readonly broker_ids: readonly number[];
+  /** Whether the brokers can stop together now. */
   readonly is_ok: boolean;
   /** Those that would lose their leader. */
   readonly offline_partitions: number;
@@ -433,11 +615,17 @@ export interface KafkaStopCheck {
    * unavoidable ones.
    */
   readonly partitions: readonly {
+    /** The name of the topic. */
     readonly topic_name: string;
+    /** The index of the partition in its topic. */
     readonly partition_id: number;
+    /** What the stop would do to the partition. */
     readonly effect: "offline" | "under_min_isr";
+    /** Whether the partition has too few other replicas, so that waiting does not help. */
     readonly is_unavoidable: boolean;
+    /** The brokers with a replica. The first one is the preferred leader. */
     readonly replica_ids: readonly number[];
+    /** The brokers whose replicas are in sync with the leader, including the leader. */
     readonly isr: readonly number[];
     /** The ISR without the checked and the absent brokers. */
     readonly remaining_isr: readonly number[];
@@ -446,7 +634,9 @@ export interface KafkaStopCheck {
   }[];
   /** The other brokers that count as stopped. */
   readonly absent_brokers: readonly {
+    /** The id of the broker. */
     readonly broker_id: number;
+    /** Why the broker counts as stopped. */
     readonly reason: "maintenance" | "fenced" | "stopping" | "silent";
     /** Of its maintenance. */
     readonly holder: string | null;
@@ -465,16 +655,25 @@ export interface KafkaStopCheck {
 }
 
 export interface KafkaReplicaCounts {
+  /** The type of this object. */
   readonly kind: "KafkaReplicaCounts";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
   /** The registered brokers, by id. */
   readonly brokers: readonly {
+    /** The id of the broker. */
     readonly broker_id: number;
+    /** The rack of the broker; null without one. */
     readonly rack: string | null;
+    /** The number of replicas on the broker. */
     readonly replicas: number;
+    /** The number of partitions that the broker leads. */
     readonly leaders: number;
+    /** The number of partitions whose first replica is on the broker. */
     readonly preferred_leaders: number;
+    /** The number of the broker's replicas that are not in their ISR. */
     readonly out_of_sync_replicas: number;
   }[];
   /** The partitions whose replicas could be spread more evenly over the racks. */
@@ -482,12 +681,17 @@ export interface KafkaReplicaCounts {
 }
 
 export interface KafkaTopic {
+  /** The type of this object. */
   readonly kind: "KafkaTopic";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The name of the topic. */
   readonly topic_name: string;
   /** A Kafka UUID; null with validate_only. */
   readonly topic_id: string | null;
+  /** Whether Kafka itself uses the topic, as it does __consumer_offsets. */
   readonly is_internal: boolean;
   /** The number of replicas of partition 0, as in Kafka's tools. */
   readonly replication_factor: number;
@@ -496,10 +700,11 @@ export interface KafkaTopic {
    * adding. Only with include_replication_factors.
    */
   readonly replication_factors?: readonly number[] | undefined;
+  /** The number of partitions. */
   readonly partitions_count: number;
-  readonly partitions: { readonly related: string };
-  readonly configs: { readonly related: string };
-  readonly partition_reassignments: { readonly related: string };
+  readonly partitions: Relationship;
+  readonly configs: Relationship;
+  readonly partition_reassignments: Relationship;
   /**
    * The operations for which the caller is authorized (KIP-430). Only with
    * include_authorized_operations.
@@ -508,89 +713,141 @@ export interface KafkaTopic {
 }
 
 export interface KafkaTopicList {
+  /** The type of this object. */
   readonly kind: "KafkaTopicList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly KafkaTopic[];
 }
 
 export interface KafkaPartition {
+  /** The type of this object. */
   readonly kind: "KafkaPartition";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The name of the topic. */
   readonly topic_name: string;
+  /** The index of the partition in its topic. */
   readonly partition_id: number;
-  readonly leader?: { readonly related: string } | undefined;
-  readonly replicas: { readonly related: string };
-  readonly reassignment: { readonly related: string };
+  readonly leader?: Relationship | undefined;
+  readonly replicas: Relationship;
+  readonly reassignment: Relationship;
   /** -1 when the partition has no leader. */
   readonly leader_id: number;
+  /** Increases with each change of the partition's leader. */
   readonly leader_epoch: number;
+  /** Increases with each change of the partition, including its ISR. */
   readonly partition_epoch: number;
+  /** The brokers with a replica. The first one is the preferred leader. */
   readonly replica_ids: readonly number[];
+  /** The brokers whose replicas are in sync with the leader, including the leader. */
   readonly isr: readonly number[];
   /**
    * Present if the partition has a leader, and its ISR is incomplete and not above
    * min.insync.replicas.
    */
   readonly min_isr_state?: "at_min_isr" | "under_min_isr" | undefined;
+  /**
+   * The eligible leader replicas: outside the ISR, but known to have all committed messages
+   * (KIP-966).
+   */
   readonly elr: readonly number[];
+  /** The brokers that the reassignment in progress adds to the replicas. */
   readonly adding_replicas: readonly number[];
+  /** The brokers that the reassignment in progress removes from the replicas. */
   readonly removing_replicas: readonly number[];
 }
 
 export interface KafkaPartitionList {
+  /** The type of this object. */
   readonly kind: "KafkaPartitionList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly KafkaPartition[];
 }
 
 export interface KafkaReplica {
+  /** The type of this object. */
   readonly kind: "KafkaReplica";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The name of the topic. */
   readonly topic_name: string;
+  /** The index of the partition in its topic. */
   readonly partition_id: number;
+  /** The id of the broker. */
   readonly broker_id: number;
+  /** Whether this replica is the leader. */
   readonly is_leader: boolean;
+  /** Whether the replica is in the ISR. */
   readonly is_in_sync: boolean;
+  /** The log directory of the replica on its broker. */
   readonly directory_id: string | null;
-  readonly broker: { readonly related: string };
+  readonly broker: Relationship;
 }
 
 export interface KafkaReplicaList {
+  /** The type of this object. */
   readonly kind: "KafkaReplicaList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly KafkaReplica[];
 }
 
 export interface KafkaReassignment {
+  /** The type of this object. */
   readonly kind: "KafkaReassignment";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The name of the topic. */
   readonly topic_name: string;
+  /** The index of the partition in its topic. */
   readonly partition_id: number;
+  /** The brokers that the reassignment in progress adds to the replicas. */
   readonly adding_replicas: readonly number[];
+  /** The brokers that the reassignment in progress removes from the replicas. */
   readonly removing_replicas: readonly number[];
-  readonly replicas: { readonly related: string };
+  readonly replicas: Relationship;
 }
 
 export interface KafkaReassignmentList {
+  /** The type of this object. */
   readonly kind: "KafkaReassignmentList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly KafkaReassignment[];
 }
 
 export interface KafkaTopicConfig {
+  /** The type of this object. */
   readonly kind: "KafkaTopicConfig";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The name of the topic. */
   readonly topic_name: string;
+  /** The name of the config. */
   readonly name: string;
   /** Null for a sensitive config. */
   readonly value: string | null;
+  /** Whether the value is Kafka's default. */
   readonly is_default: boolean;
+  /** Whether the config cannot be changed at run time. */
   readonly is_read_only: boolean;
+  /** Whether the value is a secret, which the API hides. */
   readonly is_sensitive: boolean;
+  /** Where the value comes from. */
   readonly source:
     | "DYNAMIC_TOPIC_CONFIG"
     | "DYNAMIC_BROKER_CONFIG"
@@ -603,8 +860,11 @@ export interface KafkaTopicConfig {
     | "UNKNOWN";
   /** The configured values and the default, in order of precedence. */
   readonly synonyms: readonly {
+    /** The name of the config. */
     readonly name: string;
+    /** The value of the config. */
     readonly value: string | null;
+    /** Where the value comes from. */
     readonly source:
       | "DYNAMIC_TOPIC_CONFIG"
       | "DYNAMIC_BROKER_CONFIG"
@@ -619,22 +879,34 @@ export interface KafkaTopicConfig {
 }
 
 export interface KafkaTopicConfigList {
+  /** The type of this object. */
   readonly kind: "KafkaTopicConfigList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly KafkaTopicConfig[];
 }
 
 export interface KafkaBrokerConfig {
+  /** The type of this object. */
   readonly kind: "KafkaBrokerConfig";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The id of the broker. */
   readonly broker_id: number;
+  /** The name of the config. */
   readonly name: string;
   /** Null for a sensitive config. */
   readonly value: string | null;
+  /** Whether the value is Kafka's default. */
   readonly is_default: boolean;
+  /** Whether the config cannot be changed at run time. */
   readonly is_read_only: boolean;
+  /** Whether the value is a secret, which the API hides. */
   readonly is_sensitive: boolean;
+  /** Where the value comes from. */
   readonly source:
     | "DYNAMIC_TOPIC_CONFIG"
     | "DYNAMIC_BROKER_CONFIG"
@@ -647,8 +919,11 @@ export interface KafkaBrokerConfig {
     | "UNKNOWN";
   /** The configured values and the default, in order of precedence. */
   readonly synonyms: readonly {
+    /** The name of the config. */
     readonly name: string;
+    /** The value of the config. */
     readonly value: string | null;
+    /** Where the value comes from. */
     readonly source:
       | "DYNAMIC_TOPIC_CONFIG"
       | "DYNAMIC_BROKER_CONFIG"
@@ -663,22 +938,34 @@ export interface KafkaBrokerConfig {
 }
 
 export interface KafkaBrokerConfigList {
+  /** The type of this object. */
   readonly kind: "KafkaBrokerConfigList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly KafkaBrokerConfig[];
 }
 
 export interface KafkaClusterConfig {
+  /** The type of this object. */
   readonly kind: "KafkaClusterConfig";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The type of the resources to which this default applies. */
   readonly config_type: "BROKER";
+  /** The name of the config. */
   readonly name: string;
   /** Null for a sensitive config. */
   readonly value: string | null;
+  /** Whether the value is Kafka's default. */
   readonly is_default: boolean;
+  /** Whether the config cannot be changed at run time. */
   readonly is_read_only: boolean;
+  /** Whether the value is a secret, which the API hides. */
   readonly is_sensitive: boolean;
+  /** Where the value comes from. */
   readonly source:
     | "DYNAMIC_TOPIC_CONFIG"
     | "DYNAMIC_BROKER_CONFIG"
@@ -691,8 +978,11 @@ export interface KafkaClusterConfig {
     | "UNKNOWN";
   /** The configured values and the default, in order of precedence. */
   readonly synonyms: readonly {
+    /** The name of the config. */
     readonly name: string;
+    /** The value of the config. */
     readonly value: string | null;
+    /** Where the value comes from. */
     readonly source:
       | "DYNAMIC_TOPIC_CONFIG"
       | "DYNAMIC_BROKER_CONFIG"
@@ -707,63 +997,99 @@ export interface KafkaClusterConfig {
 }
 
 export interface KafkaClusterConfigList {
+  /** The type of this object. */
   readonly kind: "KafkaClusterConfigList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly KafkaClusterConfig[];
 }
 
 export interface TopicConfigFailures {
+  /** The entries that have failed. All others have succeeded. */
   readonly failures: readonly {
+    /** The name of the topic. */
     readonly topic_name: string;
+    /** The error code that a request for this entry alone would get, if it has failed. */
     readonly error_code: number;
+    /** The reason for the error, if there is one. */
     readonly message: string;
   }[];
 }
 
 export interface KafkaElectionResultList {
+  /** The type of this object. */
   readonly kind: "KafkaElectionResultList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly {
+    /** The name of the topic. */
     readonly topic_name: string;
+    /** The index of the partition in its topic. */
     readonly partition_id: number;
     readonly error: string | null;
+    /** The error code that a request for this entry alone would get, if it has failed. */
     readonly error_code: number | null;
+    /** The reason for the error, if there is one. */
     readonly message: string | null;
   }[];
 }
 
 export interface KafkaReassignmentResultList {
+  /** The type of this object. */
   readonly kind: "KafkaReassignmentResultList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly {
+    /** The name of the topic. */
     readonly topic_name: string;
+    /** The index of the partition in its topic. */
     readonly partition_id: number;
+    /** The Kafka name of the error; null on success. */
     readonly error: string | null;
+    /** The error code that a request for this entry alone would get, if it has failed. */
     readonly error_code: number | null;
+    /** The reason for the error, if there is one. */
     readonly message: string | null;
   }[];
 }
 
 export interface KafkaOperation {
+  /** The type of this object. */
   readonly kind: "KafkaOperation";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The id of the operation, a Kafka UUID. */
   readonly operation_id: string;
+  /** What the moves achieve. */
   readonly goal: "decommission" | "rebalance" | "replication-factor" | "assignments";
+  /** The brokers to decommission. */
   readonly broker_ids: readonly number[];
   /** Null without a topic that the caller may describe. */
   readonly topic_name: string | null;
+  /** For the goal replication-factor: the new number of replicas of each partition. */
   readonly replication_factor: number | null;
+  /** The state of the operation. */
   readonly state: "running" | "paused" | "cancelling" | "completed" | "cancelled";
+  /** Why the operation is paused; null unless it is. */
   readonly pause_reason: string | null;
   /** Whether a move makes no progress, or all remaining ones are blocked. */
   readonly is_stalled: boolean;
+  /** The principal that has started the operation. */
   readonly principal: string;
+  /** The start of the operation, in milliseconds since 1970. */
   readonly started_timestamp_ms: number;
+  /** The end of the operation, in milliseconds since 1970; null before that. */
   readonly ended_timestamp_ms: number | null;
   /** For each broker; 0 without a throttle. */
   readonly rate_bytes_per_second: number;
+  /** The limit of concurrent moves from and to each broker. */
   readonly max_moves_per_broker: number;
+  /** The number of partitions that have reached their new replicas. */
   readonly finished_moves: number;
   /** Includes those in progress. Null until the controller has a plan. */
   readonly remaining_moves: number | null;
@@ -771,18 +1097,26 @@ export interface KafkaOperation {
   readonly moves: readonly {
     /** Null without a topic that the caller may describe. */
     readonly topic_name: string | null;
+    /** The index of the partition in its topic. */
     readonly partition_id: number | null;
+    /** The brokers with a replica before the move. */
     readonly from_replicas: readonly number[];
+    /** The brokers with a replica after the move. */
     readonly to_replicas: readonly number[];
+    /** The time since the move began. */
     readonly age_ms: number;
+    /** Why the move makes no progress; null while it does. */
     readonly stall_reason: string | null;
   }[];
+  /** The number of partitions that cannot move now. */
   readonly blocked_count: number;
   /** The first of the partitions that cannot move now. */
   readonly blockers: readonly {
     /** Null without a topic that the caller may describe. */
     readonly topic_name: string | null;
+    /** The index of the partition in its topic. */
     readonly partition_id: number | null;
+    /** Why the partition cannot move. */
     readonly reason: string;
   }[];
   /** The brokers that get no new replicas, because of this or an earlier decommission. */
@@ -790,18 +1124,28 @@ export interface KafkaOperation {
 }
 
 export interface KafkaOperationList {
+  /** The type of this object. */
   readonly kind: "KafkaOperationList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly KafkaOperation[];
 }
 
 export interface KafkaReassignmentPlan {
+  /** The type of this object. */
   readonly kind: "KafkaReassignmentPlan";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly {
+    /** The name of the topic. */
     readonly topic_name: string;
+    /** The index of the partition in its topic. */
     readonly partition_id: number;
+    /** The brokers with a replica before the move. */
     readonly from_replicas: readonly number[];
+    /** The brokers with a replica after the move. */
     readonly to_replicas: readonly number[];
   }[];
   /** The partitions that change, also in topics that the caller may not describe. */
@@ -810,75 +1154,118 @@ export interface KafkaReassignmentPlan {
   readonly copies: number;
   /** No plan with equally even counts has fewer copies. The optimum can be higher. */
   readonly copies_lower_bound: number;
+  /** The number of partitions that could be spread more evenly over the racks now. */
   readonly rack_violations_before: number;
+  /** The number of partitions that could be spread more evenly over the racks after the moves. */
   readonly rack_violations_after: number;
+  /** The load of each broker before and after the moves. */
   readonly brokers: readonly {
+    /** The id of the broker. */
     readonly broker_id: number;
+    /** The rack of the broker; null without one. */
     readonly rack: string | null;
+    /** The number of replicas on the broker now. */
     readonly replicas_before: number;
+    /** The number of replicas on the broker after the moves. */
     readonly replicas_after: number;
+    /** The number of partitions whose first replica is on the broker now. */
     readonly preferred_leaders_before: number;
+    /** The number of partitions whose first replica is on the broker after the moves. */
     readonly preferred_leaders_after: number;
   }[];
+  /** The number of partitions that cannot move now. */
   readonly blocked_count: number;
   /** The first of the partitions that cannot move now. */
   readonly blockers: readonly {
     /** Null without a topic that the caller may describe. */
     readonly topic_name: string | null;
+    /** The index of the partition in its topic. */
     readonly partition_id: number | null;
+    /** Why the partition cannot move. */
     readonly reason: string;
   }[];
+  /** What to consider before the plan is executed. */
   readonly warnings: readonly string[];
 }
 
 export interface KafkaBrokerRemoval {
+  /** The type of this object. */
   readonly kind: "KafkaBrokerRemoval";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The id of the broker. */
   readonly broker_id: number;
-  readonly broker: { readonly related: string };
-  readonly broker_task: { readonly related: string };
+  readonly broker: Relationship;
+  readonly broker_task: Relationship;
 }
 
 export interface KafkaBrokerRemovalList {
+  /** The type of this object. */
   readonly kind: "KafkaBrokerRemovalList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly KafkaBrokerRemoval[];
 }
 
 export interface KafkaBrokerTask {
+  /** The type of this object. */
   readonly kind: "KafkaBrokerTask";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The id of the broker. */
   readonly broker_id: number;
+  /** The type of the task. */
   readonly task_type: "remove-broker";
+  /** The state of the task. FAILED means that the operation was cancelled. */
   readonly task_status: "IN_PROGRESS" | "SUCCESS" | "FAILED";
+  /** Always false, because Quorate stops no broker. */
   readonly shutdown_scheduled: boolean;
+  /** The state of each part of the task. */
   readonly sub_task_statuses: {
+    /** The state of the moves. */
     readonly partition_reassignment_status: "IN_PROGRESS" | "COMPLETED" | "CANCELED";
   };
+  /** The start of the operation, in the format of RFC 3339. */
   readonly created_at: string;
+  /** The end of the operation, or its start until then, in the format of RFC 3339. */
   readonly updated_at: string;
-  readonly broker: { readonly related: string };
+  readonly broker: Relationship;
 }
 
 export interface KafkaBrokerTaskList {
+  /** The type of this object. */
   readonly kind: "KafkaBrokerTaskList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly KafkaBrokerTask[];
 }
 
 export interface KafkaGroupConfig {
+  /** The type of this object. */
   readonly kind: "KafkaGroupConfig";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The id of the group. */
   readonly group_id: string;
+  /** The name of the config. */
   readonly name: string;
   /** Null for a sensitive config. */
   readonly value: string | null;
+  /** Whether the value is Kafka's default. */
   readonly is_default: boolean;
+  /** Whether the config cannot be changed at run time. */
   readonly is_read_only: boolean;
+  /** Whether the value is a secret, which the API hides. */
   readonly is_sensitive: boolean;
+  /** Where the value comes from. */
   readonly source:
     | "DYNAMIC_TOPIC_CONFIG"
     | "DYNAMIC_BROKER_CONFIG"
@@ -891,8 +1278,11 @@ export interface KafkaGroupConfig {
     | "UNKNOWN";
   /** The configured values and the default, in order of precedence. */
   readonly synonyms: readonly {
+    /** The name of the config. */
     readonly name: string;
+    /** The value of the config. */
     readonly value: string | null;
+    /** Where the value comes from. */
     readonly source:
       | "DYNAMIC_TOPIC_CONFIG"
       | "DYNAMIC_BROKER_CONFIG"
@@ -907,31 +1297,47 @@ export interface KafkaGroupConfig {
 }
 
 export interface KafkaGroupConfigList {
+  /** The type of this object. */
   readonly kind: "KafkaGroupConfigList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly KafkaGroupConfig[];
 }
 
 export interface KafkaGroupList {
+  /** The type of this object. */
   readonly kind: "KafkaGroupList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly {
+    /** The id of the group. */
     readonly group_id: string;
-    readonly configs: { readonly related: string };
+    readonly configs: Relationship;
   }[];
 }
 
 export interface KafkaClientMetricsConfig {
+  /** The type of this object. */
   readonly kind: "KafkaClientMetricsConfig";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The name of the client metrics subscription. */
   readonly subscription_name: string;
+  /** The name of the config. */
   readonly name: string;
   /** Null for a sensitive config. */
   readonly value: string | null;
+  /** Whether the value is Kafka's default. */
   readonly is_default: boolean;
+  /** Whether the config cannot be changed at run time. */
   readonly is_read_only: boolean;
+  /** Whether the value is a secret, which the API hides. */
   readonly is_sensitive: boolean;
+  /** Where the value comes from. */
   readonly source:
     | "DYNAMIC_TOPIC_CONFIG"
     | "DYNAMIC_BROKER_CONFIG"
@@ -944,8 +1350,11 @@ export interface KafkaClientMetricsConfig {
     | "UNKNOWN";
   /** The configured values and the default, in order of precedence. */
   readonly synonyms: readonly {
+    /** The name of the config. */
     readonly name: string;
+    /** The value of the config. */
     readonly value: string | null;
+    /** Where the value comes from. */
     readonly source:
       | "DYNAMIC_TOPIC_CONFIG"
       | "DYNAMIC_BROKER_CONFIG"
@@ -960,93 +1369,146 @@ export interface KafkaClientMetricsConfig {
 }
 
 export interface KafkaClientMetricsConfigList {
+  /** The type of this object. */
   readonly kind: "KafkaClientMetricsConfigList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly KafkaClientMetricsConfig[];
 }
 
 export interface KafkaClientMetricsList {
+  /** The type of this object. */
   readonly kind: "KafkaClientMetricsList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly {
+    /** The name of the client metrics subscription. */
     readonly subscription_name: string;
-    readonly configs: { readonly related: string };
+    readonly configs: Relationship;
   }[];
 }
 
 export interface KafkaAcl {
+  /** The type of this object. */
   readonly kind: "KafkaAcl";
-  readonly metadata: { readonly self: string };
+  /** The links of this object. */
+  readonly metadata: {
+    /** The URL of this object. */
+    readonly self: string;
+  };
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The type of the resource. */
   readonly resource_type: string;
+  /** The name of the resource, a prefix, or * for all. */
   readonly resource_name: string;
+  /** How resource_name is compared with the name of a resource. */
   readonly pattern_type: string;
+  /** The principal, such as User:alice, or User:* for all. */
   readonly principal: string;
+  /** The IP address of the client, or * for any. */
   readonly host: string;
+  /** The operation that the ACL allows or denies. */
   readonly operation: string;
+  /** Whether the ACL allows or denies the operation. A denial takes precedence. */
   readonly permission: string;
 }
 
 export interface KafkaAclList {
+  /** The type of this object. */
   readonly kind: "KafkaAclList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly KafkaAcl[];
 }
 
 export interface KafkaAclsDeleted {
+  /** The items. */
   readonly data: readonly KafkaAcl[];
 }
 
 export interface AclFailures {
+  /** The entries that have failed. All others have succeeded. */
   readonly failures: readonly {
     /** The index of the entry in the request. */
     readonly index: number;
+    /** The error code that a request for this entry alone would get, if it has failed. */
     readonly error_code: number;
+    /** The reason for the error, if there is one. */
     readonly message: string;
   }[];
 }
 
 /** A quota's entity. A null name means the default entity of its type. */
 export interface QuotaEntity {
+  /** The name of the user; null for the default of all users. */
   readonly user?: string | null | undefined;
+  /** The client id; null for the default of all client ids. */
   readonly "client-id"?: string | null | undefined;
+  /** The IP address; null for the default of all addresses. */
   readonly ip?: string | null | undefined;
 }
 
 export interface KafkaScramCredential {
+  /** The type of this object. */
   readonly kind: "KafkaScramCredential";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The name of the user. */
   readonly user_name: string;
+  /** The SASL mechanism. */
   readonly mechanism: "SCRAM-SHA-256" | "SCRAM-SHA-512";
+  /** The number of iterations with which the password is salted. */
   readonly iterations: number;
 }
 
 export interface KafkaScramCredentialList {
+  /** The type of this object. */
   readonly kind: "KafkaScramCredentialList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly KafkaScramCredential[];
 }
 
 export interface KafkaClientQuotaList {
+  /** The type of this object. */
   readonly kind: "KafkaClientQuotaList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly {
+    /** The type of this object. */
     readonly kind: "KafkaClientQuota";
+    /** The id of the cluster. */
     readonly cluster_id: string;
     readonly entity: QuotaEntity;
+    /** The name of the quota, such as producer_byte_rate. */
     readonly quota_name: string;
+    /** The limit. */
     readonly value: number;
   }[];
 }
 
 export interface KafkaAccessToken {
+  /** The type of this object. */
   readonly kind: "KafkaAccessToken";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The id of the token, which is not secret. */
   readonly token_id: string;
+  /** The principal, such as User:alice. */
   readonly principal: string;
+  /** A note about the purpose of the token. */
   readonly description: string;
+  /** The time of the creation, in milliseconds since 1970. */
   readonly created_timestamp_ms: number;
   /** Null when the token does not expire. */
   readonly expiration_timestamp_ms: number | null;
@@ -1058,18 +1520,28 @@ export interface KafkaAccessToken {
 }
 
 export interface KafkaAccessTokenList {
+  /** The type of this object. */
   readonly kind: "KafkaAccessTokenList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly KafkaAccessToken[];
 }
 
 export interface KafkaAccessTokenShown {
+  /** The type of this object. */
   readonly kind: "KafkaAccessToken";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The id of the token, which is not secret. */
   readonly token_id: string;
+  /** The principal, such as User:alice. */
   readonly principal: string;
+  /** A note about the purpose of the token. */
   readonly description: string;
+  /** The time of the creation, in milliseconds since 1970. */
   readonly created_timestamp_ms: number;
   /** Null when the token does not expire. */
   readonly expiration_timestamp_ms: number | null;
@@ -1083,9 +1555,13 @@ export interface KafkaAccessTokenShown {
 }
 
 export interface KafkaCaller {
+  /** The type of this object. */
   readonly kind: "KafkaCaller";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The principal, such as User:alice. */
   readonly principal: string;
   /** Null when authentication is not required. */
   readonly token_id: string | null;
@@ -1098,9 +1574,11 @@ export interface Cause {
    * kafka-request.
    */
   readonly reason: string;
+  /** The id of the broker. */
   readonly broker_id?: number | undefined;
   /** How long the broker or the previous leader had been silent. */
   readonly since_contact_ms?: number | undefined;
+  /** The principal that has sent the request. */
   readonly principal?: string | undefined;
   /** The name of a Kafka API. */
   readonly request?: string | undefined;
@@ -1110,7 +1588,9 @@ export interface Cause {
 
 /** How a voter set differs from the previous one. */
 export interface VoterSetChange {
+  /** The ids of the new voters. */
   readonly added_ids: readonly number[];
+  /** The ids of the former voters. */
   readonly removed_ids: readonly number[];
   /** The voters with other endpoints. */
   readonly moved_ids: readonly number[];
@@ -1118,14 +1598,21 @@ export interface VoterSetChange {
 
 /** A LogRecord whose data is not narrowed by its type, for code that treats all types alike. */
 export interface UntypedLogRecord {
+  /** The position of the record in the log. */
   readonly offset: number;
+  /** The offset of the first record in the same batch. */
   readonly batch_base_offset: number;
   /** The value of at_offset for the state after this record. */
   readonly batch_last_offset: number;
+  /** The leader epoch of the quorum at this offset. */
   readonly epoch: number;
+  /** The time at which it happened, in milliseconds since 1970. */
   readonly timestamp_ms: number;
+  /** Whether this is a control record of Raft, which is not metadata. */
   readonly control: boolean;
+  /** The type of the record, such as TOPIC_RECORD. */
   readonly type: string;
+  /** The version of the record's schema. */
   readonly version: number;
   /** The name that belongs to data.topicId. */
   readonly topic_name?: string | undefined;
@@ -1139,150 +1626,62 @@ export interface UntypedLogRecord {
 }
 
 export interface KafkaMetadataRecordList {
+  /** The type of this object. */
   readonly kind: "KafkaMetadataRecordList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly LogRecord[];
   /** The offset from which to continue reading. */
   readonly next_offset: number;
+  /** The end of the committed log, exclusive. */
   readonly high_watermark: number;
   /** The offset of the first record in the log. */
   readonly log_start_offset: number;
 }
 
 export type MetadataItem =
-  | { readonly type: "FEATURE"; readonly feature_name: string; readonly level: number }
-  | {
-      readonly type: "CONTROLLER";
-      readonly controller_id: number;
-      readonly incarnation_id: string;
-      readonly listeners: readonly {
-        readonly name: string;
-        readonly host: string;
-        readonly port: number;
-        readonly security_protocol: string;
-      }[];
-      readonly features: readonly {
-        readonly name: string;
-        readonly min_version: number;
-        readonly max_version: number;
-      }[];
-    }
-  | {
-      readonly type: "BROKER";
-      readonly broker_id: number;
-      /** The host of the first listener. */
-      readonly host: string | null;
-      /** The port of the first listener. */
-      readonly port: number | null;
-      readonly rack: string | null;
-      readonly broker_epoch: number;
-      readonly incarnation_id: string;
-      readonly is_fenced: boolean;
-      readonly is_in_controlled_shutdown: boolean;
-      /** Absent without a maintenance. The broker can be stopped in the state drained. */
-      readonly maintenance?:
-        | {
-            readonly state: "draining" | "drained" | "recovering" | "returning";
-            readonly holder: string;
-          }
-        | undefined;
-      readonly listeners: readonly {
-        readonly name: string;
-        readonly host: string;
-        readonly port: number;
-        readonly security_protocol: string;
-      }[];
-      readonly features: readonly {
-        readonly name: string;
-        readonly min_version: number;
-        readonly max_version: number;
-      }[];
-      readonly log_dirs: readonly string[];
-    }
-  | {
-      readonly type: "TOPIC";
-      readonly topic_name: string;
-      readonly topic_id: string;
-      readonly partitions_count: number;
-    }
-  | {
-      readonly type: "PARTITION";
-      readonly topic_name: string;
-      readonly partition_id: number;
-      readonly replica_ids: readonly number[];
-      readonly directory_ids: readonly string[];
-      readonly isr: readonly number[];
-      readonly elr: readonly number[];
-      readonly last_known_elr: readonly number[];
-      readonly adding_replicas: readonly number[];
-      readonly removing_replicas: readonly number[];
-      readonly leader_id: number;
-      readonly leader_recovery_state: number;
-      readonly leader_epoch: number;
-      readonly partition_epoch: number;
-    }
-  | {
-      readonly type: "CONFIG";
-      readonly resource_type: string;
-      readonly resource_name: string;
-      readonly name: string;
-      readonly value: string | null;
-    }
-  | {
-      readonly type: "CLIENT_QUOTA";
-      readonly entity: QuotaEntity;
-      readonly quota_name: string;
-      readonly value: number;
-    }
-  | {
-      readonly type: "SCRAM_CREDENTIAL";
-      readonly user_name: string;
-      readonly mechanism: "SCRAM-SHA-256" | "SCRAM-SHA-512";
-      readonly iterations: number;
-    }
-  | {
-      readonly type: "DELEGATION_TOKEN";
-      readonly token_id: string;
-      readonly owner: string;
-      readonly requester: string;
-      readonly renewers: readonly string[];
-      readonly issue_timestamp_ms: number;
-      readonly max_timestamp_ms: number;
-      readonly expiration_timestamp_ms: number;
-    }
-  | {
-      readonly type: "ACL";
-      readonly resource_type: string;
-      readonly resource_name: string;
-      readonly pattern_type: string;
-      readonly principal: string;
-      readonly host: string;
-      readonly operation: string;
-      readonly permission: string;
-    }
-  | { readonly type: "PRODUCER_IDS"; readonly next_producer_id: string };
+  | MetadataItemFeature
+  | MetadataItemController
+  | MetadataItemBroker
+  | MetadataItemTopic
+  | MetadataItemPartition
+  | MetadataItemConfig
+  | MetadataItemClientQuota
+  | MetadataItemScramCredential
+  | MetadataItemDelegationToken
+  | MetadataItemAcl
+  | MetadataItemProducerIds;
 
 export type ImageLine =
-  | {
-      readonly type: "IMAGE";
-      readonly cluster_id: string;
-      readonly offset: number;
-      readonly epoch: number;
-    }
-  | MetadataItem
-  | {
-      readonly type: "END";
-      /** The number of lines between IMAGE and END. */
-      readonly items: number;
-    };
+  | ImageLineImage
+  | MetadataItemFeature
+  | MetadataItemController
+  | MetadataItemBroker
+  | MetadataItemTopic
+  | MetadataItemPartition
+  | MetadataItemConfig
+  | MetadataItemClientQuota
+  | MetadataItemScramCredential
+  | MetadataItemDelegationToken
+  | MetadataItemAcl
+  | MetadataItemProducerIds
+  | ImageLineEnd;
 
 export interface KafkaLogBatch {
+  /** The type of this object. */
   readonly kind: "KafkaLogBatch";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The offset of the first record in the batch. */
   readonly base_offset: number;
+  /** The offset of the last record in the batch. */
   readonly last_offset: number;
+  /** The leader epoch of the quorum at this offset. */
   readonly epoch: number;
+  /** The time at which it happened, in milliseconds since 1970. */
   readonly timestamp_ms: number;
   /** The last readable offset up to the given offset or time; at least oldest_offset. */
   readonly at_offset: number;
@@ -1295,12 +1694,19 @@ export interface KafkaLogBatch {
 }
 
 export interface KafkaLogTimeline {
+  /** The type of this object. */
   readonly kind: "KafkaLogTimeline";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly {
+    /** The offset of the first record in the batch. */
     readonly base_offset: number;
+    /** The offset of the last record in the batch. */
     readonly last_offset: number;
+    /** The leader epoch of the quorum at this offset. */
     readonly epoch: number;
+    /** The time at which it happened, in milliseconds since 1970. */
     readonly timestamp_ms: number;
   }[];
   /** The lowest value of at_offset. */
@@ -1312,24 +1718,33 @@ export interface KafkaLogTimeline {
 }
 
 export interface MetadataChange {
+  /** What has happened to the item. */
   readonly change: "ADDED" | "REMOVED" | "CHANGED";
   /**
    * The last offset of the batch that changed the item. In a diff, a partition can have that
    * of a later change of its topic.
    */
   readonly offset: number;
+  /** The item before the change; null if it was added. */
   readonly before: MetadataItem | null;
+  /** The item after the change; null if it was removed. */
   readonly after: MetadataItem | null;
 }
 
 export interface HistoryEntry {
+  /** The last offset of the batch. */
   readonly offset: number;
+  /** The items that the batch has changed. */
   readonly changes: readonly MetadataChange[];
   /** Null when the batch is no longer in the log. */
   readonly batch: {
+    /** The offset of the first record in the batch. */
     readonly base_offset: number;
+    /** The offset of the last record in the batch. */
     readonly last_offset: number;
+    /** The leader epoch of the quorum at this offset. */
     readonly epoch: number;
+    /** The time at which it happened, in milliseconds since 1970. */
     readonly timestamp_ms: number;
     readonly cause?: Cause | undefined;
     /** The number of PartitionChangeRecords in the batch. */
@@ -1340,16 +1755,22 @@ export interface HistoryEntry {
 }
 
 export interface KafkaHistory {
+  /** The type of this object. */
   readonly kind: "KafkaHistory";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly HistoryEntry[];
   /** Changes up to this offset are not retained. */
   readonly oldest_offset: number;
 }
 
 export interface KafkaMetadataDiff {
+  /** The type of this object. */
   readonly kind: "KafkaMetadataDiff";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly MetadataChange[];
   /** The records that this and the earlier pages cover. */
   readonly examined_records: number;
@@ -1358,35 +1779,52 @@ export interface KafkaMetadataDiff {
 }
 
 export interface KafkaSnapshot {
+  /** The type of this object. */
   readonly kind: "KafkaSnapshot";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
   /** The file name that Kafka's tools expect. */
   readonly name: string;
   /** The first offset that the snapshot does not contain. */
   readonly end_offset: number;
+  /** The leader epoch of the last record that it contains. */
   readonly epoch: number;
+  /** The size of the checkpoint file. */
   readonly size_bytes: number;
   /** The time of the last record that it contains. */
   readonly last_timestamp_ms: number;
+  /** The time of the creation, in milliseconds since 1970. */
   readonly created_timestamp_ms: number;
+  /** Why the snapshot was created. */
   readonly reason: "bytes" | "interval" | "request" | "new-broker" | "fetched" | "restored";
+  /** The time of the deletion, in milliseconds since 1970; null while the snapshot exists. */
   readonly deleted_timestamp_ms: number | null;
+  /** Why the snapshot was deleted; null while it exists. */
   readonly deletion_reason: "retention-bytes" | "retention-time" | "count" | "replaced" | null;
 }
 
 export interface KafkaSnapshotList {
+  /** The type of this object. */
   readonly kind: "KafkaSnapshotList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
   readonly data: readonly KafkaSnapshot[];
+  /** The offset of the first record in the log. */
   readonly log_start_offset: number;
+  /** The size of the log. */
   readonly log_size_bytes: number;
   /** Reads with a lower at_offset are refused. */
   readonly oldest_readable_offset: number;
   /** Brokers with metadata that the quorum lacks. They get no further metadata. */
   readonly brokers_ahead: readonly {
+    /** The id of the broker. */
     readonly broker_id: number;
+    /** The end of the broker's copy of the log, exclusive. */
     readonly end_offset: number;
+    /** The leader epoch of the last record that it contains. */
     readonly epoch: number;
   }[];
 }
@@ -1399,13 +1837,19 @@ export interface SnapshotCreation {
 }
 
 export interface KafkaQuorumVerification {
+  /** The type of this object. */
   readonly kind: "KafkaQuorumVerification";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
   /** The digests cover the records below this offset. */
   readonly end_offset: number;
+  /** Whether each voter has reached a final state. */
   readonly is_complete: boolean;
+  /** The controllers that elect the leader and commit records. */
   readonly voters: readonly {
+    /** The node id of the controller. */
     readonly controller_id: number;
     /**
      * In the end equal or differs (from the digest of the majority), undecided (no digest has a
@@ -1423,15 +1867,24 @@ export interface KafkaQuorumVerification {
       | "unavailable";
     /** How far the voter is, or why it has no digest. */
     readonly detail: string | null;
+    /** The checksum of the voter's metadata; null while it has none. */
     readonly digest: string | null;
     /** The fault for whose repair the controller has last restarted, and how long ago. */
-    readonly last_repair: { readonly fault: string; readonly age_ms: number } | null;
+    readonly last_repair: {
+      /** The name of the fault. */
+      readonly fault: string;
+      /** The time since the restart. */
+      readonly age_ms: number;
+    } | null;
   }[];
 }
 
 export interface KafkaQuorumDiagnostics {
+  /** The type of this object. */
   readonly kind: "KafkaQuorumDiagnostics";
-  readonly metadata: { readonly self: string; readonly resource_name: string };
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
   readonly cluster_id: string;
   /**
    * emulator is a deployment at a loopback address, start is `quorate start`, machines is
@@ -1444,9 +1897,11 @@ export interface KafkaQuorumDiagnostics {
   readonly received_timestamp_ms: number;
   /** The same afterwards. */
   readonly replied_timestamp_ms: number;
+  /** Whether requests need an access token. */
   readonly is_authentication_required: boolean;
   /** Whether the gateway and all running controllers have one. */
   readonly has_authorizer: boolean;
+  /** Whether the deployment has a token that can create clusters. */
   readonly has_bootstrap_token: boolean;
   /** The backups in R2. Null without a bucket. */
   readonly backups: {
@@ -1460,8 +1915,11 @@ export interface KafkaQuorumDiagnostics {
     /** Why the bucket cannot be listed. */
     readonly error: string | null;
   } | null;
+  /** The controllers that elect the leader and commit records. */
   readonly voters: readonly {
+    /** The node id of the controller. */
     readonly controller_id: number;
+    /** The measurements; null if they have failed. */
     readonly probe: {
       /** Equal for the controllers in one isolate. */
       readonly isolate_id: string;
@@ -1469,13 +1927,20 @@ export interface KafkaQuorumDiagnostics {
       readonly location: string | null;
       /** The shortest of up to 5 calls to each other voter. Null if none has succeeded. */
       readonly round_trips: readonly {
+        /** The node id of the controller. */
         readonly controller_id: number;
+        /** The time of the round trip. */
         readonly duration_ms: number | null;
       }[];
       /** The median time of up to 5 writes until they are durable. */
       readonly flush_ms: number;
       /** How far its clock is ahead of that of the gateway. */
-      readonly clock_offset: { readonly min_ms: number; readonly max_ms: number };
+      readonly clock_offset: {
+        /** The lower bound of the difference. */
+        readonly min_ms: number;
+        /** The upper bound of the difference. */
+        readonly max_ms: number;
+      };
       /** How the listeners of `quorate controller` are open to the network. Null on other hosts. */
       readonly network_warnings: readonly string[] | null;
     } | null;
@@ -1485,17 +1950,23 @@ export interface KafkaQuorumDiagnostics {
 }
 
 export interface RegisteredCluster {
+  /** The type of this object. */
   readonly kind: "RegisteredCluster";
+  /** The name of the cluster in its deployment. */
   readonly name: string;
   /** The base URL of the cluster's API, for clients and bridges. */
   readonly url: string;
+  /** A deleted cluster can be brought back until it is purged. */
   readonly state: "active" | "deleted" | "purged";
   /** The voters, as last reported to the registry. */
   readonly controller_ids: readonly number[];
   /** The regions of the first voters. */
   readonly regions: readonly string[];
+  /** The area in which Cloudflare runs and stores the controllers, if it is restricted. */
   readonly jurisdiction: string | null;
+  /** The controller properties of the cluster, by name. */
   readonly properties: { readonly [name: string]: string };
+  /** The time of the creation, in milliseconds since 1970. */
   readonly created_timestamp_ms: number;
   /** When an active cluster is deleted. */
   readonly expiry_timestamp_ms: number | null;
@@ -1504,9 +1975,252 @@ export interface RegisteredCluster {
 }
 
 export interface RegisteredClusterList {
+  /** The type of this object. */
   readonly kind: "RegisteredClusterList";
-  readonly metadata: { readonly self: string; readonly next: string | null };
+  /** The links of this object. */
+  readonly metadata: {
+    /** The URL of this object. */
+    readonly self: string;
+    /** The URL of the next page; null at the end of the list. */
+    readonly next: string | null;
+  };
+  /** The items. */
   readonly data: readonly RegisteredCluster[];
+}
+
+export interface MetadataItemFeature {
+  /** The type of this object, which determines its other fields. */
+  readonly type: "FEATURE";
+  /** The name of the feature, such as metadata.version. */
+  readonly feature_name: string;
+  /** The level of the feature; 0 disables it. */
+  readonly level: number;
+}
+
+export interface MetadataItemController {
+  /** The type of this object, which determines its other fields. */
+  readonly type: "CONTROLLER";
+  /** The node id of the controller. */
+  readonly controller_id: number;
+  /** A Kafka UUID that is new for each start of the process. */
+  readonly incarnation_id: string;
+  /** The addresses at which the node accepts connections. */
+  readonly listeners: readonly {
+    /** The name of the listener. */
+    readonly name: string;
+    /** The host name or IP address. */
+    readonly host: string;
+    /** The TCP port. */
+    readonly port: number;
+    /** Kafka's name of the protocol, such as PLAINTEXT or SASL_SSL. */
+    readonly security_protocol: string;
+  }[];
+  /** The range of levels that the node supports for each feature. */
+  readonly features: readonly {
+    /** The name of the feature. */
+    readonly name: string;
+    /** The lowest supported level. */
+    readonly min_version: number;
+    /** The highest supported level. */
+    readonly max_version: number;
+  }[];
+}
+
+export interface MetadataItemBroker {
+  /** The type of this object, which determines its other fields. */
+  readonly type: "BROKER";
+  /** The id of the broker. */
+  readonly broker_id: number;
+  /** The host of the first listener. */
+  readonly host: string | null;
+  /** The port of the first listener. */
+  readonly port: number | null;
+  /** The rack of the broker; null without one. */
+  readonly rack: string | null;
+  /** The epoch of the broker's registration, which is the offset of its record. */
+  readonly broker_epoch: number;
+  /** A Kafka UUID that is new for each start of the process. */
+  readonly incarnation_id: string;
+  /** Whether the broker is fenced. A fenced broker leads no partition and cannot join an ISR. */
+  readonly is_fenced: boolean;
+  /** Whether the broker hands over its partitions in order to stop. */
+  readonly is_in_controlled_shutdown: boolean;
+  /** Absent without a maintenance. The broker can be stopped in the state drained. */
+  readonly maintenance?:
+    | {
+        /** How far the maintenance is. */
+        readonly state: "draining" | "drained" | "recovering" | "returning";
+        /** The name under which a client has reserved the broker. */
+        readonly holder: string;
+      }
+    | undefined;
+  /** The addresses at which the node accepts connections. */
+  readonly listeners: readonly {
+    /** The name of the listener. */
+    readonly name: string;
+    /** The host name or IP address. */
+    readonly host: string;
+    /** The TCP port. */
+    readonly port: number;
+    /** Kafka's name of the protocol, such as PLAINTEXT or SASL_SSL. */
+    readonly security_protocol: string;
+  }[];
+  /** The range of levels that the node supports for each feature. */
+  readonly features: readonly {
+    /** The name of the feature. */
+    readonly name: string;
+    /** The lowest supported level. */
+    readonly min_version: number;
+    /** The highest supported level. */
+    readonly max_version: number;
+  }[];
+  /** The ids of the broker's log directories. */
+  readonly log_dirs: readonly string[];
+}
+
+export interface MetadataItemTopic {
+  /** The type of this object, which determines its other fields. */
+  readonly type: "TOPIC";
+  /** The name of the topic. */
+  readonly topic_name: string;
+  /** The id of the topic, a Kafka UUID. A new topic with the same name has another id. */
+  readonly topic_id: string;
+  /** The number of partitions. */
+  readonly partitions_count: number;
+}
+
+export interface MetadataItemPartition {
+  /** The type of this object, which determines its other fields. */
+  readonly type: "PARTITION";
+  /** The name of the topic. */
+  readonly topic_name: string;
+  /** The index of the partition in its topic. */
+  readonly partition_id: number;
+  /** The brokers with a replica. The first one is the preferred leader. */
+  readonly replica_ids: readonly number[];
+  /** The log directory of each replica, in the order of replica_ids. */
+  readonly directory_ids: readonly string[];
+  /** The brokers whose replicas are in sync with the leader, including the leader. */
+  readonly isr: readonly number[];
+  /**
+   * The eligible leader replicas: outside the ISR, but known to have all committed messages
+   * (KIP-966).
+   */
+  readonly elr: readonly number[];
+  /**
+   * The replicas that were last known to be eligible. They matter when the ISR and the ELR are
+   * empty.
+   */
+  readonly last_known_elr: readonly number[];
+  /** The brokers that the reassignment in progress adds to the replicas. */
+  readonly adding_replicas: readonly number[];
+  /** The brokers that the reassignment in progress removes from the replicas. */
+  readonly removing_replicas: readonly number[];
+  /** The broker that leads the partition; -1 without a leader. */
+  readonly leader_id: number;
+  /** 1 while the leader recovers after an unclean election, otherwise 0. */
+  readonly leader_recovery_state: number;
+  /** Increases with each change of the partition's leader. */
+  readonly leader_epoch: number;
+  /** Increases with each change of the partition, including its ISR. */
+  readonly partition_epoch: number;
+}
+
+export interface MetadataItemConfig {
+  /** The type of this object, which determines its other fields. */
+  readonly type: "CONFIG";
+  /** The type of the resource. */
+  readonly resource_type: string;
+  /** The name of the resource; empty for the defaults of all brokers. */
+  readonly resource_name: string;
+  /** The name of the config. */
+  readonly name: string;
+  /** The value of the config. */
+  readonly value: string | null;
+}
+
+export interface MetadataItemClientQuota {
+  /** The type of this object, which determines its other fields. */
+  readonly type: "CLIENT_QUOTA";
+  readonly entity: QuotaEntity;
+  /** The name of the quota, such as producer_byte_rate. */
+  readonly quota_name: string;
+  /** The limit. */
+  readonly value: number;
+}
+
+export interface MetadataItemScramCredential {
+  /** The type of this object, which determines its other fields. */
+  readonly type: "SCRAM_CREDENTIAL";
+  /** The name of the user. */
+  readonly user_name: string;
+  /** The SASL mechanism. */
+  readonly mechanism: "SCRAM-SHA-256" | "SCRAM-SHA-512";
+  /** The number of iterations with which the password is salted. */
+  readonly iterations: number;
+}
+
+export interface MetadataItemDelegationToken {
+  /** The type of this object, which determines its other fields. */
+  readonly type: "DELEGATION_TOKEN";
+  /** The id of the token, which is not secret. */
+  readonly token_id: string;
+  /** The principal as which the token authenticates. */
+  readonly owner: string;
+  /** The principal that has created the token. */
+  readonly requester: string;
+  /** The principals that may renew the token. */
+  readonly renewers: readonly string[];
+  /** The time of the creation, in milliseconds since 1970. */
+  readonly issue_timestamp_ms: number;
+  /** The time beyond which the token cannot be renewed, in milliseconds since 1970. */
+  readonly max_timestamp_ms: number;
+  /** The time of the expiry, in milliseconds since 1970. */
+  readonly expiration_timestamp_ms: number;
+}
+
+export interface MetadataItemAcl {
+  /** The type of this object, which determines its other fields. */
+  readonly type: "ACL";
+  /** The type of the resource. */
+  readonly resource_type: string;
+  /** The name of the resource, a prefix, or * for all. */
+  readonly resource_name: string;
+  /** How resource_name is compared with the name of a resource. */
+  readonly pattern_type: string;
+  /** The principal, such as User:alice, or User:* for all. */
+  readonly principal: string;
+  /** The IP address of the client, or * for any. */
+  readonly host: string;
+  /** The operation that the ACL allows or denies. */
+  readonly operation: string;
+  /** Whether the ACL allows or denies the operation. A denial takes precedence. */
+  readonly permission: string;
+}
+
+export interface MetadataItemProducerIds {
+  /** The type of this object, which determines its other fields. */
+  readonly type: "PRODUCER_IDS";
+  /** The first producer id that no broker has got, as a decimal number. */
+  readonly next_producer_id: string;
+}
+
+export interface ImageLineImage {
+  /** The type of this object, which determines its other fields. */
+  readonly type: "IMAGE";
+  /** The id of the cluster. */
+  readonly cluster_id: string;
+  /** The last offset that the image reflects. */
+  readonly offset: number;
+  /** The leader epoch of the quorum at this offset. */
+  readonly epoch: number;
+}
+
+export interface ImageLineEnd {
+  /** The type of this object, which determines its other fields. */
+  readonly type: "END";
+  /** The number of lines between IMAGE and END. */
+  readonly items: number;
 }
 
 /**
@@ -1518,8 +2232,11 @@ export interface RegisteredClusterList {
 export interface CreateClusterRequest {
   /** Default: that in the URL, or `default`. */
   readonly name?: string | undefined;
+  /** The number of controllers. */
   readonly size?: 1 | 3 | 5 | undefined;
+  /** The node ids of the controllers. */
   readonly controller_ids?: readonly number[] | undefined;
+  /** Cloudflare's location hints for the controllers. */
   readonly regions?:
     | readonly (
         | "wnam"
@@ -1535,23 +2252,37 @@ export interface CreateClusterRequest {
         | "me"
       )[]
     | undefined;
+  /** The area in which Cloudflare runs and stores the controllers, if it is restricted. */
   readonly jurisdiction?: "eu" | "us" | "fedramp" | undefined;
+  /** The controller properties of the cluster, by name. */
   readonly properties?: { readonly [name: string]: string } | undefined;
   /** The cluster is deleted after this time. */
   readonly expires_in_seconds?: number | undefined;
+  /** The id of the new cluster: any text. Default: a random UUID. */
   readonly cluster_id?: string | undefined;
+  /** The Kafka release whose feature levels the cluster starts with. Default: 4.0. */
   readonly release?: string | undefined;
+  /** The level of metadata.version, as a number or a name such as 4.0-IV3. Not with release. */
   readonly metadata_version?: number | string | undefined;
   /** The principal of the first access token. Default: User:admin. */
   readonly admin_principal?: string | undefined;
+  /** The level of each feature, by its name. */
   readonly features?: { readonly [name: string]: number } | undefined;
   /**
    * In place of controllers: all controllers of the deployment, on 127.0.0.1 at this port and
    * the next ones.
    */
   readonly first_port?: number | undefined;
+  /** Each controller with the address at which brokers reach it. */
   readonly controllers?:
-    | readonly { readonly id: number; readonly host: string; readonly port: number }[]
+    | readonly {
+        /** The node id of the controller. */
+        readonly id: number;
+        /** The host name or IP address. */
+        readonly host: string;
+        /** The TCP port. */
+        readonly port: number;
+      }[]
     | undefined;
 }
 
@@ -1561,12 +2292,20 @@ export interface CreateClusterRequest {
  * be 1. Until it has caught up, the error code is 40905: repeat the request.
  */
 export interface AddVoterRequest {
+  /** The node id of the controller. */
   readonly controller_id: number;
   /** Default: the directory id with which the controller has fetched last. */
   readonly directory_id?: string | undefined;
   /** Default: the listeners that the controller has registered. */
   readonly listeners?:
-    | readonly { readonly name: string; readonly host: string; readonly port: number }[]
+    | readonly {
+        /** The name of the listener. */
+        readonly name: string;
+        /** The host name or IP address. */
+        readonly host: string;
+        /** The TCP port. */
+        readonly port: number;
+      }[]
     | undefined;
   /** On Cloudflare: the location hint of the new object. */
   readonly region?:
@@ -1595,6 +2334,7 @@ export interface AddVoterRequest {
  * 1 s, the leader stays and the error code is 40905.
  */
 export interface TransferLeadershipRequest {
+  /** The node id of the controller. */
   readonly controller_id: number;
 }
 
@@ -1618,6 +2358,7 @@ export interface EnableMaintenanceRequest {
 
 /** The request body of setClusterConfig ("Set a config of all brokers"). */
 export interface SetClusterConfigRequest {
+  /** The value of the config. */
   readonly value: string;
 }
 
@@ -1626,14 +2367,19 @@ export interface SetClusterConfigRequest {
  * atomic.
  */
 export interface AlterClusterConfigsRequest {
+  /** The changes. */
   readonly data: readonly {
     /** The name of a config. */
     readonly name: string;
+    /** The value of the config. */
     readonly value?: string | null | undefined;
-    /** Default: "SET". */
+    /**
+     * SET and DELETE apply to the whole value, APPEND and SUBTRACT to the items of a list.
+     * Default: "SET".
+     */
     readonly operation?: "SET" | "DELETE" | "APPEND" | "SUBTRACT" | undefined;
   }[];
-  /** Default: false. */
+  /** Check the request, and change nothing. Default: false. */
   readonly validate_only?: boolean | undefined;
 }
 
@@ -1652,24 +2398,33 @@ export type AlterBrokerConfigsRequest = AlterClusterConfigsRequest;
  * incarnation again returns the same broker epoch. The id must not be that of a voter.
  */
 export interface RegisterBrokerRequest {
+  /** The id of the broker. */
   readonly broker_id: number;
   /** A Kafka UUID, new for each start of the broker. Default: a random UUID. */
   readonly incarnation_id?: string | undefined;
+  /** The addresses at which the node accepts connections. */
   readonly listeners: readonly {
+    /** The name of the listener. */
     readonly name: string;
+    /** The host name or IP address. */
     readonly host: string;
+    /** The TCP port. */
     readonly port: number;
-    /** Default: "PLAINTEXT". */
+    /** Kafka's name of the protocol, such as PLAINTEXT or SASL_SSL. Default: "PLAINTEXT". */
     readonly security_protocol?: "PLAINTEXT" | "SSL" | "SASL_PLAINTEXT" | "SASL_SSL" | undefined;
   }[];
+  /** The rack of the broker; null without one. */
   readonly rack?: string | null | undefined;
   /** The ids of the log directories. Default: one random UUID. */
   readonly log_dirs?: readonly string[] | undefined;
   /** The supported features. Default: the finalized features of the cluster. */
   readonly features?:
     | readonly {
+        /** The name of the feature. */
         readonly name: string;
+        /** The lowest supported level. */
         readonly min_version: number;
+        /** The highest supported level. */
         readonly max_version: number;
       }[]
     | undefined;
@@ -1680,12 +2435,13 @@ export interface RegisterBrokerRequest {
  * A broker without a heartbeat for broker.session.timeout.ms (default: 9000) is fenced.
  */
 export interface SendHeartbeatRequest {
+  /** The epoch of the broker's registration, which is the offset of its record. */
   readonly broker_epoch: number;
   /** The offset up to which the broker has read the metadata log. */
   readonly current_metadata_offset: number;
-  /** Default: false. */
+  /** Whether the broker asks to be fenced, or to stay so. Default: false. */
   readonly want_fence?: boolean | undefined;
-  /** Default: false. */
+  /** Whether the broker asks for a controlled shutdown. Default: false. */
   readonly want_shut_down?: boolean | undefined;
 }
 
@@ -1694,17 +2450,24 @@ export interface SendHeartbeatRequest {
  * of one topic are atomic. Each topic succeeds or fails on its own.
  */
 export interface AlterConfigsOfTopicsRequest {
+  /** The changes. */
   readonly data: readonly {
+    /** The name of the topic. */
     readonly topic_name: string;
+    /** The changes of this topic, which are atomic. */
     readonly configs: readonly {
       /** The name of a config. */
       readonly name: string;
+      /** The value of the config. */
       readonly value?: string | null | undefined;
-      /** Default: "SET". */
+      /**
+       * SET and DELETE apply to the whole value, APPEND and SUBTRACT to the items of a list.
+       * Default: "SET".
+       */
       readonly operation?: "SET" | "DELETE" | "APPEND" | "SUBTRACT" | undefined;
     }[];
   }[];
-  /** Default: false. */
+  /** Check the request, and change nothing. Default: false. */
   readonly validate_only?: boolean | undefined;
 }
 
@@ -1743,17 +2506,22 @@ export type AlterClientMetricsConfigsRequest = AlterClusterConfigsRequest;
  * partition succeeds or fails on its own. Null replicas cancel a reassignment.
  */
 export interface AlterReassignmentsRequest {
+  /** The changes. */
   readonly data: readonly {
+    /** The name of the topic. */
     readonly topic_name: string;
+    /** The index of the partition in its topic. */
     readonly partition_id: number;
+    /** The new replicas; null cancels the reassignment. */
     readonly replicas: readonly number[] | null;
   }[];
-  /** Default: true. */
+  /** Whether the new replicas may differ in number from the current ones. Default: true. */
   readonly allow_replication_factor_change?: boolean | undefined;
 }
 
 /** The request body of startReassignment ("Reassign a partition"). */
 export interface StartReassignmentRequest {
+  /** The brokers of the new replicas. The first one is the preferred leader. */
   readonly replicas: readonly number[];
 }
 
@@ -1762,14 +2530,24 @@ export interface StartReassignmentRequest {
  * replication_factor or replicas_assignments. Absent values are the defaults of the cluster.
  */
 export interface CreateTopicRequest {
+  /** The name of the topic. */
   readonly topic_name: string;
-  /** Default: -1. */
+  /** The number of partitions; -1 for the default of the cluster. Default: -1. */
   readonly partitions_count?: number | undefined;
-  /** Default: -1. */
+  /** The number of replicas of each partition; -1 for the default of the cluster. Default: -1. */
   readonly replication_factor?: number | undefined;
+  /** The brokers of each partition, by its index. The first one is the preferred leader. */
   readonly replicas_assignments?: { readonly [name: string]: readonly number[] } | undefined;
-  readonly configs?: readonly { readonly name: string; readonly value: string }[] | undefined;
-  /** Default: false. */
+  /** The configs that differ from the defaults. */
+  readonly configs?:
+    | readonly {
+        /** The name of the config. */
+        readonly name: string;
+        /** The value of the config. */
+        readonly value: string;
+      }[]
+    | undefined;
+  /** Check the request, and change nothing. Default: false. */
   readonly validate_only?: boolean | undefined;
 }
 
@@ -1777,7 +2555,7 @@ export interface CreateTopicRequest {
 export interface UpdateTopicPartitionsRequest {
   /** The new total number of partitions. */
   readonly partitions_count: number;
-  /** Default: false. */
+  /** Check the request, and change nothing. Default: false. */
   readonly validate_only?: boolean | undefined;
 }
 
@@ -1787,9 +2565,16 @@ export interface UpdateTopicPartitionsRequest {
  * Without partitions, the election covers every partition that needs one.
  */
 export interface ElectLeadersRequest {
+  /** PREFERRED elects the first replica if it is in sync. UNCLEAN can lose messages. */
   readonly election_type: "PREFERRED" | "UNCLEAN";
+  /** Null for all partitions that need an election. */
   readonly partitions?:
-    | readonly { readonly topic_name: string; readonly partition_id: number }[]
+    | readonly {
+        /** The name of the topic. */
+        readonly topic_name: string;
+        /** The index of the partition in its topic. */
+        readonly partition_id: number;
+      }[]
     | null
     | undefined;
 }
@@ -1801,14 +2586,22 @@ export interface ElectLeadersRequest {
  * controllers.
  */
 export interface StartOperationRequest {
+  /** What the moves achieve. */
   readonly goal: "decommission" | "rebalance" | "replication-factor" | "assignments";
+  /** The brokers to decommission. */
   readonly broker_ids?: readonly number[] | undefined;
+  /** The name of the topic. */
   readonly topic_name?: string | undefined;
+  /** For the goal replication-factor: the new number of replicas of each partition. */
   readonly replication_factor?: number | undefined;
+  /** For the goal assignments: the new replicas of each partition. */
   readonly assignments?:
     | readonly {
+        /** The name of the topic. */
         readonly topic_name: string;
+        /** The index of the partition in its topic. */
         readonly partition_id: number;
+        /** The brokers of the new replicas. The first one is the preferred leader. */
         readonly replicas: readonly number[];
       }[]
     | undefined;
@@ -1824,7 +2617,7 @@ export interface StartOperationRequest {
    * a random UUID.
    */
   readonly operation_id?: string | undefined;
-  /** Default: false. */
+  /** Check the request, and change nothing. Default: false. */
   readonly validate_only?: boolean | undefined;
 }
 
@@ -1842,6 +2635,7 @@ export interface ThrottleOperationRequest {
  * Moves nothing. A rebalance fills them.
  */
 export interface RecommissionBrokersRequest {
+  /** The brokers that may get replicas again. */
   readonly broker_ids: readonly number[];
 }
 
@@ -1850,7 +2644,10 @@ export interface RecommissionBrokersRequest {
  * operation that moves all replicas to other brokers. It neither stops nor unregisters a
  * broker.
  */
-export type DecommissionBrokersRequest = RecommissionBrokersRequest;
+export interface DecommissionBrokersRequest {
+  /** The brokers to decommission. */
+  readonly broker_ids: readonly number[];
+}
 
 /**
  * The request body of createAccessToken ("Create an access token"). The token has the
@@ -1859,6 +2656,7 @@ export type DecommissionBrokersRequest = RecommissionBrokersRequest;
 export interface CreateAccessTokenRequest {
   /** The principal of the token. Default: the caller's principal. */
   readonly principal?: string | undefined;
+  /** A note about the purpose of the token. */
   readonly description?: string | undefined;
   /** The lifetime in seconds. Null (the default): the token does not expire. */
   readonly expires_in_seconds?: number | null | undefined;
@@ -1878,6 +2676,7 @@ export interface RotateAccessTokenRequest {
 
 /** The request body of createAcl ("Create an ACL"). */
 export interface CreateAclRequest {
+  /** The type of the resource. */
   readonly resource_type:
     | "TOPIC"
     | "GROUP"
@@ -1885,10 +2684,15 @@ export interface CreateAclRequest {
     | "TRANSACTIONAL_ID"
     | "DELEGATION_TOKEN"
     | "USER";
+  /** The name of the resource, a prefix, or * for all. */
   readonly resource_name: string;
+  /** How resource_name is compared with the name of a resource. */
   readonly pattern_type: "LITERAL" | "PREFIXED";
+  /** The principal, such as User:alice, or User:* for all. */
   readonly principal: string;
+  /** The IP address of the client, or * for any. */
   readonly host: string;
+  /** The operation that the ACL allows or denies. */
   readonly operation:
     | "ALL"
     | "READ"
@@ -1904,12 +2708,15 @@ export interface CreateAclRequest {
     | "CREATE_TOKENS"
     | "DESCRIBE_TOKENS"
     | "TWO_PHASE_COMMIT";
+  /** Whether the ACL allows or denies the operation. A denial takes precedence. */
   readonly permission: "DENY" | "ALLOW";
 }
 
 /** The request body of createAcls ("Create ACLs"). Each entry succeeds or fails on its own. */
 export interface CreateAclsRequest {
+  /** The items. */
   readonly data: readonly {
+    /** The type of the resource. */
     readonly resource_type:
       | "TOPIC"
       | "GROUP"
@@ -1917,10 +2724,15 @@ export interface CreateAclsRequest {
       | "TRANSACTIONAL_ID"
       | "DELEGATION_TOKEN"
       | "USER";
+    /** The name of the resource, a prefix, or * for all. */
     readonly resource_name: string;
+    /** How resource_name is compared with the name of a resource. */
     readonly pattern_type: "LITERAL" | "PREFIXED";
+    /** The principal, such as User:alice, or User:* for all. */
     readonly principal: string;
+    /** The IP address of the client, or * for any. */
     readonly host: string;
+    /** The operation that the ACL allows or denies. */
     readonly operation:
       | "ALL"
       | "READ"
@@ -1936,6 +2748,7 @@ export interface CreateAclsRequest {
       | "CREATE_TOKENS"
       | "DESCRIBE_TOKENS"
       | "TWO_PHASE_COMMIT";
+    /** Whether the ACL allows or denies the operation. A denial takes precedence. */
     readonly permission: "DENY" | "ALLOW";
   }[];
 }
@@ -1946,10 +2759,13 @@ export interface CreateAclsRequest {
  * salted (PBKDF2).
  */
 export interface SetScramCredentialRequest {
+  /** The password. Not with salted_password. */
   readonly password?: string | undefined;
+  /** The result of PBKDF2, in base64. Requires salt. */
   readonly salted_password?: string | undefined;
+  /** The salt of salted_password, in base64. */
   readonly salt?: string | undefined;
-  /** Default: 8192. */
+  /** The number of iterations with which the password is salted. Default: 8192. */
   readonly iterations?: number | undefined;
 }
 
@@ -1958,13 +2774,23 @@ export interface SetScramCredentialRequest {
  * atomic. A null value removes the quota.
  */
 export interface AlterClientQuotasRequest {
+  /** The clients to which the quotas apply. */
   readonly entity: {
+    /** The name of the user; null for the default of all users. */
     readonly user?: string | null | undefined;
+    /** The client id; null for the default of all client ids. */
     readonly "client-id"?: string | null | undefined;
+    /** The IP address; null for the default of all addresses. */
     readonly ip?: string | null | undefined;
   };
-  readonly quotas: readonly { readonly name: string; readonly value: number | null }[];
-  /** Default: false. */
+  /** The quotas to set or remove. */
+  readonly quotas: readonly {
+    /** The name of the quota, such as producer_byte_rate. */
+    readonly name: string;
+    /** The limit; null removes the quota. */
+    readonly value: number | null;
+  }[];
+  /** Check the request, and change nothing. Default: false. */
   readonly validate_only?: boolean | undefined;
 }
 
@@ -1973,13 +2799,16 @@ export interface AlterClientQuotasRequest {
  * Level 0 disables a feature.
  */
 export interface UpdateFeaturesRequest {
+  /** The changes. */
   readonly data: readonly {
+    /** The name of the feature, such as metadata.version. */
     readonly feature_name: string;
+    /** The level of the feature; 0 disables it. */
     readonly level: number;
-    /** Default: "UPGRADE". */
+    /** Whether the level may decrease, and whether that may lose metadata. Default: "UPGRADE". */
     readonly upgrade_type?: "UPGRADE" | "SAFE_DOWNGRADE" | "UNSAFE_DOWNGRADE" | undefined;
   }[];
-  /** Default: false. */
+  /** Check the request, and change nothing. Default: false. */
   readonly validate_only?: boolean | undefined;
 }
 
@@ -1991,9 +2820,13 @@ export interface UpdateFeaturesRequest {
  * revoked.
  */
 export interface FinishRestoreRequest {
+  /** The id of the cluster. */
   readonly cluster_id: string;
+  /** The first offset that the snapshot does not contain. */
   readonly end_offset: number;
+  /** The leader epoch of the last record in the snapshot. */
   readonly epoch: number;
+  /** The size of the checkpoint file. */
   readonly size_bytes: number;
   /** The highest epoch that a broker or a former controller has reached. Default: 0. */
   readonly highest_epoch?: number | undefined;
@@ -2002,12 +2835,16 @@ export interface FinishRestoreRequest {
    * few more records is then told to truncate them. Default: false.
    */
   readonly is_complete?: boolean | undefined;
+  /** Each controller with the address at which brokers reach it. */
   readonly controllers: readonly {
+    /** The node id of the controller. */
     readonly id: number;
+    /** The host name or IP address. */
     readonly host: string;
+    /** The TCP port. */
     readonly port: number;
   }[];
-  /** Default: "User:admin". */
+  /** The principal of the first access token. Default: "User:admin". */
   readonly admin_principal?: string | undefined;
 }
 
@@ -2017,7 +2854,9 @@ export interface FinishRestoreRequest {
  * 750 KiB. A controller that restarts loses its parts: begin again at position 0.
  */
 export interface UploadRestorePartRequest {
+  /** The first offset that the snapshot does not contain. */
   readonly end_offset: number;
+  /** The leader epoch of the last record in the snapshot. */
   readonly epoch: number;
   /** The bytes, in base64. */
   readonly data: string;
@@ -2028,8 +2867,11 @@ export interface UploadRestorePartRequest {
  * or an import").
  */
 export interface RegisterClusterRequest {
+  /** The number of controllers. */
   readonly size?: 1 | 3 | 5 | undefined;
+  /** The node ids of the controllers. */
   readonly controller_ids?: readonly number[] | undefined;
+  /** Cloudflare's location hints for the controllers. */
   readonly regions?:
     | readonly (
         | "wnam"
@@ -2045,7 +2887,9 @@ export interface RegisterClusterRequest {
         | "me"
       )[]
     | undefined;
+  /** The area in which Cloudflare runs and stores the controllers, if it is restricted. */
   readonly jurisdiction?: "eu" | "us" | "fedramp" | undefined;
+  /** The controller properties of the cluster, by name. */
   readonly properties?: { readonly [name: string]: string } | undefined;
   /** The cluster is deleted after this time. */
   readonly expires_in_seconds?: number | undefined;
@@ -2056,6 +2900,7 @@ export interface RegisterClusterRequest {
  * Other properties restart all its controllers. A null removes the expiry.
  */
 export interface UpdateClusterRequest {
+  /** The controller properties of the cluster, by name. */
   readonly properties?: { readonly [name: string]: string } | undefined;
   readonly expires_in_seconds?: number | null | undefined;
 }

@@ -9,6 +9,8 @@ export interface EndpointDeclaration {
   readonly takesKey?: boolean;
   /** Whether it accepts min_offset and at_offset. */
   readonly takesOffset?: boolean;
+  /** The highest page_size; absent without pagination. */
+  readonly maxPageSize?: number;
 }
 
 export interface Endpoint extends EndpointDeclaration {

@@ -18,7 +18,14 @@ export interface Schema {
 
 interface Body {
   readonly description?: string;
-  readonly content?: Readonly<Record<string, { readonly schema: Schema }>>;
+  readonly content?: Readonly<Record<string, Media>>;
+}
+
+interface Media {
+  readonly schema: Schema;
+  /** The schema of each line or event of a stream. */
+  readonly "x-oai-itemSchema"?: Schema;
+  readonly example?: unknown;
 }
 
 type Permission = { readonly operation: string; readonly resourceType: string } | "token" | null;
@@ -39,6 +46,7 @@ export interface Operation {
   }[];
   readonly requestBody?: Body;
   readonly responses: Readonly<Record<string, Body>>;
+  readonly "x-codeSamples"?: readonly { readonly source: string }[];
   readonly "x-required-right": Permission;
   readonly "x-also-required-right"?: Permission;
 }
@@ -78,7 +86,14 @@ export function operationsOf({ paths }: Reference): Operation[] {
 }
 
 export function schemaOf(body: Body | undefined): Schema | undefined {
-  return Object.values(body?.content ?? {})[0]?.schema;
+  const [media] = Object.values(body?.content ?? {});
+  return media?.["x-oai-itemSchema"] ?? media?.schema;
+}
+
+/** The example of a response as text; undefined without one. */
+export function exampleTextOf({ content = {} }: Body): string | undefined {
+  const example = Object.values(content)[0]?.example;
+  return typeof example === "string" ? example : JSON.stringify(example, null, 2);
 }
 
 /** Values by the name of a field or parameter. They exist in the demo cluster. */

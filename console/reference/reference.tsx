@@ -11,6 +11,7 @@ import { api, clusterId, newestOffset } from "../state/session.ts";
 import {
   dereferenced,
   exampleOf,
+  exampleTextOf,
   type Operation,
   operationsOf,
   type Reference,
@@ -141,6 +142,11 @@ function Details({ operation }: { operation: Operation }) {
       {description && <p>{description}</p>}
       <p class="muted">Permission: {permissions.map(permissionText).join(" and ")}.</p>
       <Command text={curlAt(method, example.path, example.body)} />
+      {operation["x-codeSamples"]?.map(({ source }) => (
+        <p key={source}>
+          With the TypeScript client: <code>{source}</code>
+        </p>
+      ))}
       {body && (
         <>
           <h3>Body</h3>
@@ -164,14 +170,32 @@ function Details({ operation }: { operation: Operation }) {
       )}
       <h3>Responses</h3>
       {Object.entries(responses).map(([status, response]) => (
-        <details key={status}>
-          <summary>
-            <b>{status}</b> {response.description}
-          </summary>
-          <p class="note">{Object.keys(response.content ?? {})[0] ?? "No body"}</p>
-          <Fields schema={schemaOf(response) ?? {}} />
-        </details>
+        <Outcome key={status} status={status} response={response} />
       ))}
     </div>
+  );
+}
+
+function Outcome({
+  status,
+  response,
+}: {
+  status: string;
+  response: Operation["responses"][string];
+}) {
+  const example = exampleTextOf(response);
+  // The description of an error is a Markdown list of its error codes.
+  const text = response.description?.replaceAll(/^- (\d+):/gm, (_, code) =>
+    code === status ? "" : `Error code ${code}:`,
+  );
+  return (
+    <details open={example !== undefined}>
+      <summary>
+        <b>{status}</b> {text}
+      </summary>
+      <p class="note">{Object.keys(response.content ?? {})[0] ?? "No body"}</p>
+      {example && <pre class="example">{example}</pre>}
+      <Fields schema={schemaOf(response) ?? {}} />
+    </details>
   );
 }

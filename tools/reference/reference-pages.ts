@@ -1,6 +1,8 @@
 /** The pages of the documentation that are generated, as a whole or in part. */
 
 import { readFileSync } from "node:fs";
+import { documentFile, operationsPage, schemasPage } from "./api-pages.ts";
+import { clientMethodsPage } from "./client-methods-page.ts";
 import { limitsPage } from "./limits-page.ts";
 import { withMeasuredResults } from "./measured-results.ts";
 import { metricsReferencePage } from "./metrics-page.ts";
@@ -22,6 +24,10 @@ export function referencePages(): Readonly<Record<string, string>> {
     "reference/properties.md": propertiesPage(),
     "reference/limits.md": limitsPage(),
     "reference/metrics.md": metricsReferencePage(),
+    "reference/http-operations.md": operationsPage(),
+    "reference/http-schemas.md": schemasPage(),
+    "reference/openapi.json": documentFile(),
+    "reference/client-methods.md": clientMethodsPage(),
     ...Object.fromEntries(WITH_FIGURES.map((path) => [path, withFigures(path)])),
   };
 }

@@ -1,8 +1,6 @@
 /** The names that docs/reference/compatibility.md promises to keep. `npm run generate -- interface` records them for a release. */
 
-import { openApiDocument } from "../../workers/gateway/docs/openapi.ts";
-import { DEPLOYMENT_ROUTES } from "../../workers/gateway/registry/deployment-routes.ts";
-import type { Document } from "../openapi-types.ts";
+import { apiDocument } from "../openapi-types.ts";
 import { exampleMetrics } from "./example-scrape.ts";
 import { PROPERTY_NAMES } from "./properties-page.ts";
 
@@ -13,7 +11,7 @@ export const RECORDED_INTERFACE = new URL(
 
 /** One line for each operation, schema, property and metric: its name, a colon, and its parts separated by spaces. */
 export function stableInterface(): string {
-  const { paths, components } = openApiDocument(DEPLOYMENT_ROUTES) as unknown as Document;
+  const { paths, components } = apiDocument();
   const lines = [
     ...Object.entries(paths).flatMap(([path, methods]) =>
       Object.entries(methods).map(([method, { parameters }]) =>

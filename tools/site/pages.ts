@@ -14,6 +14,8 @@ export type DiagramRenderer = (source: string, scheme: "light" | "dark") => Prom
 const CODE_OR_LINK = /^```.*?^```|`[^`\n]*`|(?<=\]\(| src="| srcset=")([^\s)"]+)(?=[)"])/gms;
 const DIAGRAM = /^```mermaid\n(.*?)^```$/gms;
 const PICTURE = /\.(svg|png)$/;
+/** The site serves this file as it is. */
+const DOWNLOAD = "docs/reference/openapi.json";
 const LANGUAGES = new Set(["ts", "js", "json", "yml", "yaml", "toml", "sh", "properties"]);
 
 /**
@@ -29,8 +31,8 @@ export async function siteFiles(
   const paths = new Set(globSync(["*.md", "docs/**/*.md"], { cwd: root }));
   for (const path of paths) {
     const target = sitePath(path);
-    if (PICTURE.test(path)) {
-      files.set(target, readFileSync(join(root, path)));
+    if (PICTURE.test(path) || path === DOWNLOAD) {
+      files.set(path === DOWNLOAD ? `public/${path}` : target, readFileSync(join(root, path)));
       continue;
     }
     const text = markdownOf(root, path).replaceAll(CODE_OR_LINK, (match, link?: string) => {
@@ -48,7 +50,7 @@ export async function siteFiles(
 
 /** The path in the site of a path in the repository. That of a folder ends with a slash. */
 export function sitePath(path: string): string {
-  if (PICTURE.test(path)) return path;
+  if (PICTURE.test(path) || path === DOWNLOAD) return path;
   if (path.endsWith(".md")) return path.replace(/(?<=^|\/)README\.md$/, "index.md");
   // The generator skips names that begin with a dot.
   const visible = path.replaceAll(/(?<=^|\/)\./g, "_");

@@ -4,6 +4,7 @@
 
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
+import { BROWSER_HEADERS, basicPassword } from "../../../workers/gateway/auth/bearer.ts";
 
 export interface LocalToken {
   /** The file from which clients read it. */
@@ -22,7 +23,10 @@ export function isAdmitted(
   { method, url = "", headers }: IncomingMessage,
   token: LocalToken,
 ): boolean {
-  const [, given = ""] = /^Bearer +(.+)$/i.exec(headers.authorization ?? "") ?? [];
+  const { authorization = "" } = headers;
+  const isBrowser = BROWSER_HEADERS.some((name) => name in headers);
+  const password = isBrowser ? null : basicPassword(authorization);
+  const given = /^Bearer +(.+)$/i.exec(authorization)?.[1] ?? password ?? "";
   if (given !== "" && timingSafeEqual(sha256(given), sha256(token.text))) return true;
   const isRead = method === "GET" || method === "HEAD";
   return isRead && PUBLIC_TARGET.test(url) && PLAIN_HOST.test(headers.host ?? "");

@@ -14,6 +14,10 @@ async function expectProtected({ baseUrl, tokenFile }: HostedController): Promis
   const paths = [script, "/topics/a.b", "/v1/metadata/id", "/kafka/v3/clusters", "/metrics"];
   expect(await Promise.all(paths.map(statusOf))).toEqual([200, 200, 200, 401, 401]);
   expect(statSync(tokenFile).mode & 0o777).toBe(0o600);
+  const Authorization = `Basic ${btoa(`any:${readFileSync(tokenFile, "utf8").trim()}`)}`;
+  const withBasic = async (headers: Record<string, string>) =>
+    (await fetch(`${baseUrl}/metrics`, { headers: { Authorization, ...headers } })).status;
+  expect([await withBasic({}), await withBasic({ Origin: baseUrl })]).toEqual([200, 401]);
   const list = ["topic", "list", "--url", baseUrl];
   expect(quorate(list).stderr).toContain(tokenFile);
   expect(quorate([...list, "--token-file", tokenFile]).status).toBe(0);

@@ -14,6 +14,7 @@ import type { ControllerDirectory } from "../../../workers/gateway/quorum/contro
 import { decodeCall, encodeCall } from "../../../workers/machine/gateway-codec.ts";
 import { Cluster } from "../../harness/controller/cluster.ts";
 import type { ClusterOptions } from "../../harness/controller/cluster-options.ts";
+import { requireDocumented } from "./documented-errors.ts";
 import { VirtualTimers } from "./http/virtual-timers.ts";
 
 export interface Answer {
@@ -141,13 +142,20 @@ export class LiveGateway implements ControllerDirectory {
     return `/kafka/v3/clusters/${this.cluster.document.clusterId}`;
   }
 
-  /** Sends a request. */
-  raw(path: string, init: RequestInit = {}): Promise<Response> {
+  /** Sends a request. Throws for an error response that the route does not declare. */
+  async raw(path: string, init: RequestInit = {}): Promise<Response> {
     const headers = new Headers(init.headers);
     if (this.token !== null && !headers.has("Authorization")) {
       headers.set("Authorization", `Bearer ${this.token}`);
     }
-    return Promise.resolve(this.#app.request(path, { ...init, headers }));
+    const response = await this.#app.request(path, { ...init, headers });
+    if (response.status < 400) return response;
+    const id = response.headers.get("X-Request-Id");
+    const line = this.lines.findLast(
+      ({ event, requestId }) => event === "request" && requestId === id,
+    );
+    await requireDocumented(response, line?.method, line?.route);
+    return response;
   }
 
   /** Sends a request to a path below the cluster, and parses a JSON response. */

@@ -1,4 +1,4 @@
-/** Parses the header `Authorization: Bearer <token>`. Only the controllers know whether a token is valid. */
+/** Parses the header `Authorization`, with the scheme Bearer or Basic. Only the controllers know whether a token is valid. */
 
 import { parseToken } from "../../../src/controller/api/access-token-text.ts";
 import type { Credentials, RequestIdentity } from "../../../src/controller/api/request-identity.ts";
@@ -12,15 +12,31 @@ export function isBearerText(text: string): boolean {
   return BEARER.exec(`Bearer ${text}`)?.[1] === text;
 }
 
+/** The password in an Authorization header with the scheme Basic (RFC 7617); null for any other header. The user name has no meaning. */
+export function basicPassword(header: string): string | null {
+  const [, encoded = ""] = /^Basic +([A-Za-z0-9+/]+=*) *$/i.exec(header) ?? [];
+  try {
+    return /^[^:]*:(.+)$/.exec(atob(encoded))?.[1] ?? null;
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * A browser that has once sent Basic credentials adds them to requests that other sites cause, so none with one of these headers
+ * may use them. A request of another site has neither only if it is a GET whose response that site cannot read.
+ */
+export const BROWSER_HEADERS = ["origin", "sec-fetch-site"];
+
 const FORM = "Expected: Authorization: Bearer kr_<id>_<secret>.";
 
-/** A 401 response with the challenge `Bearer`. */
+/** A 401 response with the challenge `Bearer`. With `Basic`, a browser would ask for a password and keep it. */
 export function unauthenticated(message: string, reason?: ErrorReason): HttpError {
   const headers = { "WWW-Authenticate": "Bearer", ...(reason && reasonHeader(reason)) };
   return new HttpError(401, 40101, message, headers);
 }
 
-/** Returns the bearer token of a request, null without an Authorization header. Throws 401 for a malformed header. */
+/** Returns the token of a request, null without an Authorization header. Throws 401 for a malformed header. */
 export function bearerText(headers: Headers): string | null {
   const header = headers.get("Authorization");
   if (header === null) return null;
@@ -30,6 +46,13 @@ export function bearerText(headers: Headers): string | null {
   }
   const text = BEARER.exec(header)?.[1];
   if (text !== undefined) return text;
+  if (/^Basic(\s|$)/i.test(header)) {
+    if (BROWSER_HEADERS.some((name) => headers.has(name)))
+      throw unauthenticated(`Browsers cannot use Basic authentication. ${FORM}`);
+    const password = basicPassword(header);
+    if (password !== null) return password;
+    throw unauthenticated(`Malformed Basic credentials: the password must be the token. ${FORM}`);
+  }
   const isBearer = /^Bearer(\s|$)/i.test(header);
   throw unauthenticated(
     isBearer

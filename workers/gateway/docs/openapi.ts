@@ -1,229 +1,162 @@
 /** Generates the OpenAPI 3.1 document from the route table. */
 
-import { type ConversionConfig, toJsonSchema, toJsonSchemaDefs } from "@valibot/to-json-schema";
 import type * as v from "valibot";
-import type { ErrorStatus } from "../http/kafka-error.ts";
-import { isClusterScoped, type Route, type RouteResponse, TAGS } from "../routing/route.ts";
-import { ACCESS_TOKEN_SCHEMAS } from "../schemas/access-token-schemas.ts";
-import { CLUSTER_SCHEMAS } from "../schemas/cluster-schemas.ts";
-import { ERROR_SCHEMAS } from "../schemas/common-schemas.ts";
-import { CONFIG_SCHEMAS } from "../schemas/config-schemas.ts";
-import { DIAGNOSTICS_SCHEMAS } from "../schemas/diagnostics-schemas.ts";
-import { LOG_SCHEMAS } from "../schemas/log-schemas.ts";
-import { OPERATION_SCHEMAS } from "../schemas/operation-schemas.ts";
-import { REGISTRY_SCHEMAS } from "../schemas/registry-schemas.ts";
-import { RESTART_SCHEMAS } from "../schemas/restart-schemas.ts";
-import { SECURITY_SCHEMAS } from "../schemas/security-schemas.ts";
-import { SNAPSHOT_SCHEMAS } from "../schemas/snapshot-schemas.ts";
-import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
-import { VERIFICATION_SCHEMAS } from "../schemas/verification-schemas.ts";
+import { type Route, type RouteErrors, type RouteResponse, TAGS } from "../routing/route.ts";
+import { COMMON_ERRORS, errorsOf, statusOf } from "./errors.ts";
+import recorded from "./examples.json" with { type: "json" };
+import { describeField } from "./fields.ts";
+import { type JsonSchema, SchemaComponents } from "./json-schema.ts";
 
 type JsonObject = Record<string, unknown>;
 
-const DEFINITIONS: Record<string, v.GenericSchema> = {
-  ...ERROR_SCHEMAS,
-  ...CLUSTER_SCHEMAS,
-  ...RESTART_SCHEMAS,
-  ...TOPIC_SCHEMAS,
-  ...OPERATION_SCHEMAS,
-  ...CONFIG_SCHEMAS,
-  ...SECURITY_SCHEMAS,
-  ...ACCESS_TOKEN_SCHEMAS,
-  ...LOG_SCHEMAS,
-  ...SNAPSHOT_SCHEMAS,
-  ...VERIFICATION_SCHEMAS,
-  ...DIAGNOSTICS_SCHEMAS,
-  ...REGISTRY_SCHEMAS,
-};
+/** A successful request and its response, as `npm run generate` has recorded them. */
+export interface RecordedExample {
+  /** The path and the query. */
+  readonly target: string;
+  readonly body?: unknown;
+  /** The same request with the TypeScript client. */
+  readonly call?: string;
+  readonly status: number;
+  /** Absent for an empty or binary body. Lists and streams are shortened. */
+  readonly response?: unknown;
+}
 
-const CONVERSION: ConversionConfig & { definitions: Record<string, v.GenericSchema> } = {
-  definitions: DEFINITIONS,
-  target: "draft-2020-12",
-  typeMode: "input",
-  // JSON schema cannot express these checks; `dictionary` adds the schema of its values.
-  ignoreActions: ["check", "finite", "max_bytes"],
-  overrideSchema: ({
-    valibotSchema,
-    jsonSchema,
-  }: {
-    valibotSchema: { type: string };
-    jsonSchema: object;
-  }) => (valibotSchema.type === "custom" ? jsonSchema : undefined),
-  overrideRef: ({ referenceId }) => `#/components/schemas/${referenceId}`,
-};
+/** By operation id. */
+export const RECORDED_EXAMPLES: Readonly<Record<string, RecordedExample>> = recorded;
 
-const NAMES = new Map(Object.entries(DEFINITIONS).map(([name, schema]) => [schema, name]));
+const JSON_TYPE = "application/json";
+const INT64 = { type: "integer", format: "int64" };
+const STRING = { type: "string" };
 
-/** With `definitions`, the library would convert all of them again in each call. */
-const WITH_REFERENCES: ConversionConfig = {
-  ...CONVERSION,
-  definitions: {},
-  overrideSchema(context) {
-    const name = NAMES.get(context.valibotSchema);
-    if (name === undefined) return CONVERSION.overrideSchema?.(context);
-    return { $ref: `#/components/schemas/${name}` };
+/** The headers of all responses. */
+const HEADERS = {
+  "X-Request-Id": { description: "The request id, as in the gateway's log.", schema: STRING },
+  "Quorate-Offset": {
+    description:
+      "The metadata offset that the response reflects, or at which the change took effect.",
+    schema: INT64,
+  },
+  "Quorate-Epoch": {
+    description: "The leader epoch at Quorate-Offset.",
+    schema: { type: "integer", format: "int32" },
+  },
+  "Quorate-Staleness-Ms": {
+    description: "Only from `quorate follow`: the greatest possible age of its copy.",
+    schema: INT64,
   },
 };
 
-/** Converts a schema, with references to those that have a name. */
-export function jsonSchema(schema: v.GenericSchema): JsonObject {
-  if (NAMES.has(schema)) return { $ref: `#/components/schemas/${NAMES.get(schema)}` };
-  const {
-    $schema: _,
-    $defs: __,
-    ...converted
-  } = toJsonSchema(schema, WITH_REFERENCES) as JsonObject;
-  // Query parameters are strings, but the default must have the type of the schema.
-  if (typeof converted.default === "string" && converted.type === "integer") {
-    return { ...converted, default: Number(converted.default) };
-  }
-  if (typeof converted.default === "string" && converted.type === "boolean") {
-    return { ...converted, default: converted.default === "true" };
-  }
-  return converted;
+function mapValues<T>(
+  object: Readonly<Record<string, T>>,
+  map: (value: T, key: string) => unknown,
+) {
+  return Object.fromEntries(Object.entries(object).map(([key, value]) => [key, map(value, key)]));
 }
 
-const DESCRIPTIONS: Readonly<Record<ErrorStatus, string>> = {
-  400: "The request is malformed or invalid.",
-  401: "Authentication required or invalid.",
-  403: "The caller lacks the required permission.",
-  404: "The resource does not exist.",
-  405: "The method is not allowed. The Allow header lists the allowed methods.",
-  409: "Conflicts with the current state.",
-  412: "The precondition failed. The ETag header has the current ETag.",
-  413: "The request body is too large.",
-  414: "The URL is too long.",
-  415: "The content type is not application/json.",
-  422: "The Idempotency-Key was already used for another request.",
-  426: "WebSocket upgrade required.",
-  429: "Too many requests. The Retry-After header has the seconds to wait.",
-  500: "Internal error. The gateway's log has the reason under the request id.",
-  501: "Not implemented by controllers. The message names the component that serves it.",
-  503: "No controller is active, or the outcome is unknown. The message says which.",
-};
-
-/** The error statuses that a route can respond with. */
-export function errorsOf(route: Route): readonly ErrorStatus[] {
-  const errors = new Set<ErrorStatus>([400, 414, 500, ...(route.errors ?? [])]);
-  if (route.permission !== null)
-    for (const status of [401, 403, 429, 503] as const) errors.add(status);
-  if (route.takesIdempotencyKey) errors.add(422);
-  if (isClusterScoped(route)) for (const status of [404, 503] as const) errors.add(status);
-  if (route.body !== null) for (const status of [413, 415] as const) errors.add(status);
-  return [...errors].sort();
-}
-
-const HEADERS = {
-  "X-Request-Id": ["string", "The request id, as in the gateway's log."],
-  "Quorate-Offset": [
-    "integer",
-    "The metadata offset that the response reflects, or at which the change took effect.",
-  ],
-  "Quorate-Epoch": ["integer", "The leader epoch at Quorate-Offset."],
-  "Quorate-Staleness-Ms": [
-    "integer",
-    "Only from `quorate follow`: the greatest possible age of its copy.",
-  ],
-} as const;
-
-function headersOf(extra: RouteResponse["headers"] = {}): JsonObject {
-  const common = Object.entries(HEADERS).map(([name, [type, description]]) => [
-    name,
-    { description, schema: { type } },
-  ]);
-  const own = Object.entries(extra).map(([name, description]) => [
-    name,
-    { description, schema: { type: "string" } },
-  ]);
-  return Object.fromEntries([...common, ...own]);
-}
-
-function responseJson({ description, schema, mediaType, headers }: RouteResponse): JsonObject {
-  const content =
-    schema === null
-      ? {}
-      : { content: { [mediaType ?? "application/json"]: { schema: jsonSchema(schema) } } };
-  return { description, headers: headersOf(headers), ...content };
-}
-
-function responsesOf(route: Route): JsonObject {
-  const responses: JsonObject = {};
-  for (const [status, response] of Object.entries(route.responses)) {
-    responses[status] = responseJson(response);
-  }
-  for (const status of errorsOf(route))
-    responses[status] = { $ref: `#/components/responses/${status}` };
-  return responses;
-}
-
-function parametersOf(route: Route): JsonObject[] {
-  const parameters: JsonObject[] = [];
-  const add = (place: string, name: string, schema: v.GenericSchema) => {
-    const { description, ...rest } = jsonSchema(schema);
-    parameters.push({
-      name,
-      in: place,
-      required: place === "path" || schema.type !== "optional",
-      ...(description === undefined ? {} : { description }),
-      schema: rest,
-    });
+function headersOf(own: RouteResponse["headers"] = {}): JsonObject {
+  return {
+    ...mapValues(HEADERS, (_, name) => ({ $ref: `#/components/headers/${name}` })),
+    ...mapValues(own, (description) => ({ description, schema: STRING })),
   };
-  for (const [name, schema] of Object.entries(route.params)) {
-    add("path", name, schema as v.GenericSchema);
-  }
-  for (const [name, schema] of Object.entries(route.query)) {
-    add("query", name, schema as v.GenericSchema);
-  }
-  for (const [name, description] of Object.entries(route.headers ?? {})) {
-    parameters.push({
-      name,
-      in: "header",
-      required: false,
-      description,
-      schema: { type: "string" },
-    });
-  }
-  return parameters;
 }
 
-function operationOf(route: Route): JsonObject {
+/**
+ * A generated client would decode a string as text, and take the first item of a stream for the whole body. So both are declared
+ * as binary, and the schema of the items is in the extension that stands for `itemSchema` of OpenAPI 3.2.
+ */
+function mediaOf(mediaType: string, schema: JsonSchema): JsonObject {
+  if (mediaType === JSON_TYPE || mediaType === "text/plain") return { schema };
+  const items = schema.type === "string" ? {} : { "x-oai-itemSchema": schema };
+  return { schema: { type: "string", format: "binary" }, ...items };
+}
+
+function successesOf({ operationId, responses }: Route, components: SchemaComponents): JsonObject {
+  const recordedOne = RECORDED_EXAMPLES[operationId];
+  return mapValues(responses, ({ description, schema, mediaType = JSON_TYPE, headers }, status) => {
+    const example = recordedOne?.status === Number(status) ? recordedOne.response : undefined;
+    const media =
+      schema && mediaOf(mediaType, components.convert(schema, `${operationId}Response`));
+    const content = media ? { [mediaType]: { ...media, example } } : undefined;
+    return { description, headers: headersOf(headers), content };
+  });
+}
+
+/** A Markdown list of the error codes of each status. */
+function errorLists(errors: RouteErrors): Record<string, string> {
+  const lists: Record<string, string> = {};
+  for (const [code, meaning] of Object.entries(errors)) {
+    const status = statusOf(Number(code));
+    lists[status] = `${lists[status] ?? ""}\n- ${code}: ${meaning}`.trim();
+  }
+  return lists;
+}
+
+const COMMON_LISTS = errorLists(COMMON_ERRORS);
+
+function errorResponse(description: string): JsonObject {
+  const headers = { "X-Request-Id": headersOf()["X-Request-Id"] };
+  const content = { [JSON_TYPE]: { schema: { $ref: "#/components/schemas/Error" } } };
+  return { description, headers, content };
+}
+
+function failuresOf(route: Route): JsonObject {
+  return mapValues(errorLists(errorsOf(route)), (list, status) =>
+    list === COMMON_LISTS[status]
+      ? { $ref: `#/components/responses/${status}` }
+      : errorResponse(list),
+  );
+}
+
+function parametersOf(route: Route, components: SchemaComponents): JsonObject[] {
+  const inPlace = (place: string, entries: v.ObjectEntries) =>
+    Object.entries(entries).map(([name, declared]) => {
+      const path = [route.operationId, name];
+      const { description, ...schema } = components.convert(declared as v.GenericSchema, ...path);
+      // Some generated clients send defaults, and would get only the first page.
+      if (name === "page_size") delete schema.default;
+      // Query parameters are strings, but the default must have the type of the schema.
+      if (typeof schema.default === "string" && schema.type !== "string")
+        schema.default = JSON.parse(schema.default);
+      const required = place === "path" || declared.type !== "optional";
+      const described = description === undefined ? describeField(path) : { description };
+      return { name, in: place, required, ...described, schema };
+    });
+  const headers = Object.entries(route.headers ?? {}).map(([name, description]) => ({
+    name,
+    in: "header",
+    required: false,
+    description,
+    schema: STRING,
+  }));
+  return [...inPlace("path", route.params), ...inPlace("query", route.query), ...headers];
+}
+
+function operationOf(route: Route, components: SchemaComponents): JsonObject {
   const { operationId, tag, summary, description, body, permission, secondPermission } = route;
+  const { body: example, call: source } = RECORDED_EXAMPLES[operationId] ?? {};
+  const media = body && { schema: components.convert(body, operationId), example };
   return {
     operationId,
     tags: [tag],
     summary,
-    ...(description === undefined ? {} : { description }),
-    parameters: parametersOf(route),
-    ...(body === null
-      ? {}
-      : {
-          requestBody: {
-            required: true,
-            content: { "application/json": { schema: jsonSchema(body) } },
-          },
-        }),
-    responses: responsesOf(route),
-    security: permission === null ? [] : [{ accessToken: [] }],
+    description,
+    parameters: parametersOf(route, components),
+    requestBody: media ? { required: true, content: { [JSON_TYPE]: media } } : undefined,
+    responses: { ...successesOf(route, components), ...failuresOf(route) },
+    security: permission === null ? [] : [{ accessToken: [] }, { basic: [] }],
     "x-required-right": permission,
-    ...(secondPermission === undefined ? {} : { "x-also-required-right": secondPermission }),
+    "x-also-required-right": secondPermission,
+    "x-codeSamples": source && [{ lang: "TypeScript", source }],
   };
 }
 
-function errorResponses(): JsonObject {
-  const content = { "application/json": { schema: { $ref: "#/components/schemas/Error" } } };
-  return Object.fromEntries(
-    Object.entries(DESCRIPTIONS).map(([status, description]) => [
-      status,
-      { description, headers: { "X-Request-Id": headersOf()["X-Request-Id"] }, content },
-    ]),
-  );
-}
-
-/** Returns the OpenAPI document of these routes. */
+/** Returns the OpenAPI document of these routes. Members that are undefined disappear in its JSON. */
 export function openApiDocument(routes: readonly Route[]): JsonObject {
+  const components = new SchemaComponents();
   const paths: Record<string, JsonObject> = {};
   for (const route of routes) {
-    paths[route.path] = { ...paths[route.path], [route.method.toLowerCase()]: operationOf(route) };
+    const operation = operationOf(route, components);
+    paths[route.path] = { ...paths[route.path], [route.method.toLowerCase()]: operation };
   }
   return {
     openapi: "3.1.0",
@@ -239,8 +172,9 @@ export function openApiDocument(routes: readonly Route[]): JsonObject {
       .map(([name, description]) => ({ name, description })),
     paths,
     components: {
-      schemas: toJsonSchemaDefs(DEFINITIONS, CONVERSION),
-      responses: errorResponses(),
+      schemas: components.schemas,
+      headers: HEADERS,
+      responses: mapValues(COMMON_LISTS, errorResponse),
       securitySchemes: {
         accessToken: {
           type: "http",
@@ -248,6 +182,11 @@ export function openApiDocument(routes: readonly Route[]): JsonObject {
           bearerFormat: "kr_<id>_<secret>",
           description:
             "An access token. POST access-tokens creates one; the response to creating the cluster has the first.",
+        },
+        basic: {
+          type: "http",
+          scheme: "basic",
+          description: "The token as the password, with any user name. Not for browsers.",
         },
       },
     },

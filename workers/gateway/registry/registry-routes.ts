@@ -136,13 +136,14 @@ const OF_CLUSTER = {
   path: CLUSTER,
   params: { cluster_name: clusterName },
   responses: { 200: { description: "The cluster.", schema: REGISTRY_SCHEMAS.RegisteredCluster } },
-  errors: [404, 409],
 } as const;
 const OF_CHANGE = { ...OF_CLUSTER, noIdempotencyReason: "it is safe to repeat without one." };
 
 async function respond(context: GatewayContext, name: string, change: RegistryChange) {
   return context.json(recordJson(context, await changeCluster(context, name, change)));
 }
+
+const UNKNOWN_CLUSTER = { 404: "No cluster has this name." };
 
 const list = route({
   ...OF_REGISTRY,
@@ -152,7 +153,10 @@ const list = route({
   client: "registry.list",
   summary: "List the clusters of the deployment, also the deleted ones",
   query: {
-    page_size: v.optional(integerText(1, 1000, "The maximum number of items."), "1000"),
+    page_size: v.optional(
+      integerText(1, 1000, "The maximum number of items. Default: the complete list."),
+      "1000",
+    ),
     page_token: v.optional(clusterName),
   },
   responses: {
@@ -176,6 +180,7 @@ const get = route({
   operationId: "getRegisteredCluster",
   client: "registry.get",
   summary: "Describe a cluster of the deployment",
+  errors: UNKNOWN_CLUSTER,
   async handle({ context, params: { cluster_name: name } }) {
     const registry = registryOf(context.env as Env);
     const record = await registry.find(name).catch(noResponse);
@@ -191,6 +196,9 @@ const register = route({
   client: "registry.register",
   summary: "Create empty controllers, as the target of a restore or an import",
   body: fields(SETTINGS),
+  errors: {
+    409: "The name is in use with other settings or by a deleted cluster, or the deployment has too many clusters.",
+  },
   handle: ({ context, params, body }) =>
     respond(context, params.cluster_name, { kind: "register", settings: settingsOf(body) }),
 });
@@ -206,6 +214,7 @@ const update = route({
     properties: SETTINGS.properties,
     expires_in_seconds: v.optional(v.nullable(lifetime)),
   }),
+  errors: { ...UNKNOWN_CLUSTER, 409: "The cluster is deleted." },
   handle({ context, params, body: { properties, expires_in_seconds: seconds } }) {
     const settings = { properties, expiresInMs: seconds && 1000 * seconds };
     return respond(context, params.cluster_name, { kind: "update", settings });
@@ -220,6 +229,7 @@ const remove = route({
   summary: "Delete a cluster",
   description: "Its controllers stop at once. Their storage is removed after the grace period.",
   query: { purge: v.optional(booleanText("Remove the storage now, and free the name."), "false") },
+  errors: UNKNOWN_CLUSTER,
   handle: ({ context, params, query }) =>
     respond(context, params.cluster_name, { kind: "delete", purges: query.purge }),
 });
@@ -231,6 +241,7 @@ const undelete = route({
   operationId: "undeleteCluster",
   client: "registry.undelete",
   summary: "Bring a deleted cluster back, without an expiry",
+  errors: { ...UNKNOWN_CLUSTER, 409: "The storage of the cluster is being removed." },
   handle: ({ context, params }) => respond(context, params.cluster_name, { kind: "undelete" }),
 });
 

@@ -66,6 +66,7 @@ const downloadCopy = route({
   responses: {
     200: { description: "The copy.", schema: v.string(), mediaType: "application/octet-stream" },
   },
+  errors: { 404: "The controller is not a voter." },
   permission: CLUSTER_ACTION,
   secondPermission: DESCRIBE_CLUSTER,
   async handle({ quorumClient, context, clusterId, params: { controller_id: controllerId } }) {
@@ -89,7 +90,7 @@ const snapshotId = { end_offset: integer(1, MAX_END_OFFSET), epoch: integer(1, M
 const OF_RESTORE = {
   tag: "Backup",
   createsCluster: true,
-  errors: [409, 503],
+  errors: { 409: "The deployment has another cluster, or another restore has begun." },
   permission: ALTER_CLUSTER,
 } as const;
 const noIdempotencyReason = "it is safe to repeat without one.";

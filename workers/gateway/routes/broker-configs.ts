@@ -6,7 +6,7 @@
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { brokerConfigJson, clusterConfigJson } from "../routing/config-presentation.ts";
 import { brokerId, consistencyQuery, pageOf, pageQuery } from "../routing/parameters.ts";
-import { type Route, route } from "../routing/route.ts";
+import { type Route, route, UNKNOWN_BROKER } from "../routing/route.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
 import { BROKER, BROKERS } from "./brokers.ts";
 import { type ConfigRouteOptions, configRoutes, READ } from "./config-routes.ts";
@@ -36,6 +36,7 @@ const ofBroker: ConfigRouteOptions = {
   description: DYNAMIC_ONLY,
   path: `${BROKER}/configs`,
   params: { broker_id: brokerId },
+  errors: UNKNOWN_BROKER,
   schemas: { one: TOPIC_SCHEMAS.KafkaBrokerConfig, list: TOPIC_SCHEMAS.KafkaBrokerConfigList },
   permissionOn: ON_CLUSTER,
   refusesUnknownConfigs: false,

@@ -8,7 +8,7 @@ import { brokerIds } from "../routing/goals.ts";
 import { booleanText, fields } from "../routing/input.ts";
 import { brokerId, consistencyQuery } from "../routing/parameters.ts";
 import type { Links, Step } from "../routing/presentation.ts";
-import { DESCRIBE_CLUSTER, type Route, route } from "../routing/route.ts";
+import { DESCRIBE_CLUSTER, type Route, route, UNKNOWN_BROKER } from "../routing/route.ts";
 import type { Call } from "../routing/route-context.ts";
 import { OPERATION_SCHEMAS } from "../schemas/operation-schemas.ts";
 import { BROKER, BROKERS } from "./brokers.ts";
@@ -29,6 +29,11 @@ const REMOVAL = {
   ...OPERATION_CHANGE,
   description:
     "Starts an operation that moves all replicas to other brokers. It neither stops nor unregisters a broker.",
+  errors: {
+    ...UNKNOWN_BROKER,
+    40002:
+      "Another operation is in progress, too few brokers would remain, or the quorum has Apache voters.",
+  },
   noIdempotencyReason: "use POST operations with an operation_id.",
   query: { should_shutdown: v.optional(booleanText("Only false is allowed."), "false") },
 };
@@ -143,6 +148,7 @@ const getTask = route({
       schema: OPERATION_SCHEMAS.KafkaBrokerTask,
     },
   },
+  errors: { 404: "The latest operation does not decommission the broker." },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const id = call.params.broker_id;

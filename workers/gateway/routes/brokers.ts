@@ -35,6 +35,7 @@ import {
   DESCRIBE_CLUSTER,
   type Route,
   route,
+  UNKNOWN_BROKER,
 } from "../routing/route.ts";
 import type { Call } from "../routing/route-context.ts";
 import { CLUSTER_SCHEMAS } from "../schemas/cluster-schemas.ts";
@@ -99,6 +100,7 @@ const get = route({
   params: { broker_id: brokerId },
   query: brokerQuery,
   responses: { 200: { description: "The broker.", schema: CLUSTER_SCHEMAS.KafkaBroker } },
+  errors: UNKNOWN_BROKER,
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const id = call.params.broker_id;
@@ -138,6 +140,7 @@ const listPartitions = route({
       schema: TOPIC_SCHEMAS.KafkaPartitionList,
     },
   },
+  errors: UNKNOWN_BROKER,
   permission: { operation: "DESCRIBE", resourceType: "TOPIC", resource: "each" },
   async handle(call) {
     const id = call.params.broker_id;
@@ -165,6 +168,7 @@ const listReplicas = route({
       schema: TOPIC_SCHEMAS.KafkaReplicaList,
     },
   },
+  errors: UNKNOWN_BROKER,
   permission: { operation: "DESCRIBE", resourceType: "TOPIC", resource: "each" },
   async handle(call) {
     const id = call.params.broker_id;
@@ -263,7 +267,11 @@ const register = route({
       headers: { Location: "The broker." },
     },
   },
-  errors: [409],
+  errors: {
+    40002: "The broker does not support a finalized feature level, or a log directory is invalid.",
+    40904:
+      "Another process with this broker id has a session. Repeat the request until that has ended.",
+  },
   permission: CLUSTER_ACTION,
   async handle(call) {
     const { body, clusterId, links } = call;
@@ -335,7 +343,9 @@ const heartbeat = route({
       schema: CLUSTER_SCHEMAS.KafkaBrokerHeartbeat,
     },
   },
-  errors: [409],
+  errors: {
+    40903: "The broker epoch is stale, or the broker is not registered. Register it again.",
+  },
   permission: CLUSTER_ACTION,
   async handle(call) {
     const { body } = call;
@@ -372,6 +382,7 @@ const unregister = route({
   responses: {
     202: { description: "Unregistered.", schema: CLUSTER_SCHEMAS.KafkaBrokerUnregistration },
   },
+  errors: UNKNOWN_BROKER,
   permission: ALTER_CLUSTER,
   async handle(call) {
     const request = { brokerId: call.params.broker_id };

@@ -10,7 +10,7 @@ import { CLUSTER } from "../routing/cluster-path.ts";
 import { booleanText, oneOf } from "../routing/input.ts";
 import { brokerId, consistencyQuery, pageOf, pageQuery } from "../routing/parameters.ts";
 import { partitionJson } from "../routing/presentation.ts";
-import { DESCRIBE_CLUSTER, type Route, route } from "../routing/route.ts";
+import { DESCRIBE_CLUSTER, type Route, route, UNKNOWN_BROKER } from "../routing/route.ts";
 import { CLUSTER_SCHEMAS } from "../schemas/cluster-schemas.ts";
 import { RESTART_SCHEMAS } from "../schemas/restart-schemas.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
@@ -92,6 +92,7 @@ const getReplicaCounts = route({
   description: "Reads every partition, or with broker_id those of one broker.",
   query: { broker_id: v.optional(brokerId), ...consistencyQuery },
   responses: { 200: { description: "The counts.", schema: RESTART_SCHEMAS.KafkaReplicaCounts } },
+  errors: UNKNOWN_BROKER,
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const { broker_id: id = null } = call.query;

@@ -145,7 +145,10 @@ const create = route({
       headers: { Location: "The cluster." },
     },
   },
-  errors: [409, 503],
+  errors: {
+    409: "The cluster exists, or another request has begun to create it.",
+    40002: "The release or a feature level is not supported.",
+  },
   permission: ALTER_CLUSTER,
   async handle(call) {
     const { body, context, quorumClient } = call;
@@ -220,7 +223,7 @@ const list = route({
       schema: CLUSTER_SCHEMAS.KafkaClusterList,
     },
   },
-  errors: [409, 503],
+  errors: { 409: "A majority of the voters has lost its storage, or a restore was interrupted." },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const { quorumClient, context } = call;
@@ -271,7 +274,11 @@ const metadataId = route({
     ),
   },
   responses: { 200: { description: "The id.", schema: CLUSTER_SCHEMAS.MetadataId } },
-  errors: [404, 409, 503],
+  errors: {
+    404: "No cluster exists.",
+    409: "A majority of the voters has lost its storage, or a restore was interrupted.",
+    50003: "No controller responds.",
+  },
   permission: null,
   async handle(call) {
     const { quorumClient } = call;

@@ -5,7 +5,13 @@ import type { ConfigResourceRef } from "../../../src/controller/api/api.ts";
 import type { DescribedConfig } from "../../../src/state/configs/described-config.ts";
 import { consistencyQuery } from "../routing/parameters.ts";
 import type { Links, Step } from "../routing/presentation.ts";
-import { type Route, type RoutePermission, route, withEtag } from "../routing/route.ts";
+import {
+  type Route,
+  type RouteErrors,
+  type RoutePermission,
+  route,
+  withEtag,
+} from "../routing/route.ts";
 import type { Call } from "../routing/route-context.ts";
 import {
   alterBody,
@@ -38,6 +44,8 @@ export interface ConfigRouteOptions<One extends v.GenericSchema<object> = v.Gene
   readonly permissionOn: Pick<RoutePermission, "resourceType" | "resource">;
   /** Whether all configs of the resource type are known, so that changes to others are refused with 404. */
   readonly refusesUnknownConfigs: boolean;
+  /** The error for a resource that does not exist. */
+  readonly errors?: RouteErrors;
   resourceOf(params: Params): ConfigResourceRef;
   /** The last segment of the list's path; `steps` returns those before it. */
   readonly collection: string;
@@ -76,6 +84,7 @@ function readingRoutes(of: ConfigRouteOptions): readonly Route[] {
     client: clientMethod(of, "list"),
     summary: `List the configs of ${resourceLabel}`,
     params,
+    errors: { ...of.errors },
     ...withEtag({
       description: "The configs in name order, each with its effective value and source.",
       schema: schemas.list,
@@ -97,6 +106,7 @@ function readingRoutes(of: ConfigRouteOptions): readonly Route[] {
     client: clientMethod(of, "get"),
     summary: `Describe a config of ${resourceLabel}`,
     params: { ...params, name: configName },
+    errors: { ...of.errors, 404: `The config cannot be found. ${of.errors?.[404] ?? ""}`.trim() },
     ...withEtag({
       description: "The config. The ETag covers all configs of the resource.",
       schema: schemas.one,
@@ -116,7 +126,11 @@ function changingRoutes(of: ConfigRouteOptions): readonly Route[] {
     tag: "Configs",
     headers: TAKES_IF_MATCH,
     responses: CHANGED,
-    errors: [412],
+    errors: {
+      ...(of.refusesUnknownConfigs && { 404: "A config is unknown." }),
+      40002: "The name or the value of a config is invalid.",
+      ...of.errors,
+    },
     permission: { operation: CHANGE, ...of.permissionOn },
   } as const;
   const alterSome = of.refusesUnknownConfigs ? alterExistingConfigs : alterConfigs;

@@ -55,7 +55,7 @@ function brokerOnlyRoute({
     query,
     responses: {},
     noIdempotencyReason: "it changes nothing.",
-    errors: [501],
+    errors: { 501: `Controllers do not implement it. ${servedBy}` },
     async handle(call) {
       await call.quorumClient.authenticate(requiredAction(declared.permission, call.params));
       throw new HttpError(501, 501, `Not implemented by controllers. ${servedBy}`);

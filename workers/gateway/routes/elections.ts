@@ -38,6 +38,9 @@ const elect = route({
       schema: TOPIC_SCHEMAS.KafkaElectionResultList,
     },
   },
+  errors: {
+    40002: "The request has too many partitions. Errors of single partitions are in the response.",
+  },
   permission: ALTER_CLUSTER,
   async handle(call) {
     const { election_type: type, partitions } = call.body;

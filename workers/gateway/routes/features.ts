@@ -60,6 +60,7 @@ const get = route({
   params: { feature_name: v.pipe(text(249), v.description("The name of a feature.")) },
   query: consistencyQuery,
   responses: { 200: { description: "The feature.", schema: CLUSTER_SCHEMAS.KafkaFeature } },
+  errors: { 404: "The feature is unknown." },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const { feature_name: name } = call.params;
@@ -97,6 +98,10 @@ const update = route({
     validate_only: v.optional(boolean, false),
   }),
   responses: { 204: { description: "Updated.", schema: null } },
+  errors: {
+    40002:
+      "A broker or a controller does not support a level, or upgrade_type does not allow the downgrade.",
+  },
   permission: ALTER_CLUSTER,
   async handle(call) {
     const { data, validate_only: validateOnly } = call.body;

@@ -30,7 +30,10 @@ const ready = route({
   description:
     "Fails unless a majority confirms an active controller whose changes make progress, and whose timers run. Writes nothing.",
   responses: { 200: { description: "OK.", schema: CLUSTER_SCHEMAS.Health } },
-  errors: [503],
+  errors: {
+    50003:
+      "No cluster exists, no majority confirms an active controller, changes cannot be committed, or timers have stopped.",
+  },
   permission: null,
   async handle(call) {
     const { directory, timers } = call.quorumClient;

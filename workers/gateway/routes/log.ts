@@ -116,6 +116,7 @@ const read = route({
   responses: {
     200: { description: "Records, decoded.", schema: LOG_SCHEMAS.KafkaMetadataRecordList },
   },
+  errors: { 400: "The offset is beyond the end of the log, or no longer in it." },
   permission: READ_CLUSTER,
   async handle(call) {
     const { query } = call;
@@ -161,6 +162,7 @@ const readRaw = route({
       headers: { "Quorate-Next-Offset": "The offset at which to continue." },
     },
   },
+  errors: { 400: "The offset is beyond the end of the log, or no longer in it." },
   permission: CLUSTER_ACTION,
   async handle(call) {
     const reply = await call.quorumClient.log({
@@ -210,12 +212,14 @@ const feed = route({
   },
   responses: {
     200: {
-      description: "Events.",
-      schema: v.string(),
+      description:
+        "The data of each event is one record. Lines that begin with a colon keep the connection open.",
+      schema: LOG_SCHEMAS.LogRecord,
       mediaType: "text/event-stream",
       headers: { "X-Accel-Buffering": "no, for nginx." },
     },
   },
+  errors: { 400: "The offset is beyond the end of the log, or no longer in it." },
   permission: READ_CLUSTER,
   async handle(call) {
     const options = filterOf(call.query);

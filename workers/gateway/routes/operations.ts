@@ -10,7 +10,14 @@ import { brokerIds, goalOf } from "../routing/goals.ts";
 import { boolean, fields, int32, integer, listOf, oneOf, text } from "../routing/input.ts";
 import { operationJson } from "../routing/operation-presentation.ts";
 import { consistencyQuery } from "../routing/parameters.ts";
-import { ALTER_CLUSTER, DESCRIBE_CLUSTER, type Route, route } from "../routing/route.ts";
+import {
+  ALTER_CLUSTER,
+  DESCRIBE_CLUSTER,
+  type Route,
+  route,
+  UNKNOWN_BROKER,
+  UNKNOWN_PARTITION,
+} from "../routing/route.ts";
 import type { Call } from "../routing/route-context.ts";
 import { GOALS, OPERATION_SCHEMAS } from "../schemas/operation-schemas.ts";
 import { BROKERS, uuid } from "./brokers.ts";
@@ -116,6 +123,12 @@ const start = route({
     },
     202: { description: "Started.", schema: OPERATION_SCHEMAS.KafkaOperation },
   },
+  errors: {
+    ...UNKNOWN_PARTITION,
+    ...UNKNOWN_BROKER,
+    40002:
+      "Another operation is in progress, the brokers cannot reach the goal, or the quorum has Apache voters.",
+  },
   async handle(call) {
     const { body } = call;
     const operation = await change(call, {
@@ -129,6 +142,16 @@ const start = route({
     return body.validate_only ? call.ok(operation) : call.accepted(operation);
   },
 });
+
+const NO_OPERATION = { 404: "No operation is in progress." };
+const CONTROL_ERRORS = {
+  pause: { ...NO_OPERATION, 40002: "The operation is being cancelled." },
+  resume: {
+    ...NO_OPERATION,
+    40002: "The operation is being cancelled, or the quorum has Apache voters.",
+  },
+  cancel: NO_OPERATION,
+};
 
 function controlRoute(
   what: "pause" | "resume" | "cancel",
@@ -144,6 +167,7 @@ function controlRoute(
     summary,
     description,
     responses: CHANGED,
+    errors: CONTROL_ERRORS[what],
     handle: async (call) => call.ok(await change(call, { what })),
   });
 }
@@ -157,6 +181,7 @@ const setRate = route({
   summary: "Change the rate of the operation",
   body: fields({ rate_bytes_per_second: rate }),
   responses: CHANGED,
+  errors: NO_OPERATION,
   async handle(call) {
     return call.ok(
       await change(call, { what: "rate", rateBytesPerSecond: call.body.rate_bytes_per_second }),
@@ -174,6 +199,10 @@ const recommission = route({
   description: "Moves nothing. A rebalance fills them.",
   body: fields({ broker_ids: brokerIds }),
   responses: { 204: { description: "Recommissioned.", schema: null } },
+  errors: {
+    404: "No broker has been decommissioned.",
+    40002: "An operation is still decommissioning one of the brokers.",
+  },
   async handle(call) {
     await change(call, { what: "recommission", brokerIds: call.body.broker_ids });
     return call.nothing();

@@ -13,7 +13,7 @@ import {
   topicName,
 } from "../routing/parameters.ts";
 import { partitionJson, replicaJson, type Step } from "../routing/presentation.ts";
-import { type Route, route } from "../routing/route.ts";
+import { type Route, route, UNKNOWN_PARTITION, UNKNOWN_TOPIC } from "../routing/route.ts";
 import type { Call } from "../routing/route-context.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
 import { onTopicOfPath, TOPIC } from "./topics.ts";
@@ -73,6 +73,7 @@ const list = route({
       schema: TOPIC_SCHEMAS.KafkaPartitionList,
     },
   },
+  errors: UNKNOWN_TOPIC,
   permission: RIGHT,
   async handle(call) {
     const name = requireTopicName(call.params.topic_name);
@@ -100,6 +101,7 @@ const get = route({
   params: partitionParams,
   query: consistencyQuery,
   responses: { 200: { description: "The partition.", schema: TOPIC_SCHEMAS.KafkaPartition } },
+  errors: UNKNOWN_PARTITION,
   permission: RIGHT,
   async handle(call) {
     const { topic, index, partition } = await readPartition(call);
@@ -122,6 +124,7 @@ const listReplicas = route({
       schema: TOPIC_SCHEMAS.KafkaReplicaList,
     },
   },
+  errors: UNKNOWN_PARTITION,
   permission: RIGHT,
   async handle(call) {
     const { topic, index, partition } = await readPartition(call);
@@ -146,6 +149,7 @@ const getReplica = route({
   params: { ...partitionParams, broker_id: brokerId },
   query: consistencyQuery,
   responses: { 200: { description: "The replica.", schema: TOPIC_SCHEMAS.KafkaReplica } },
+  errors: { ...UNKNOWN_PARTITION, 404: "The broker has no replica of the partition." },
   permission: RIGHT,
   async handle(call) {
     const id = call.params.broker_id;

@@ -15,7 +15,13 @@ import { brokerIds, goalOf } from "../routing/goals.ts";
 import { integerText, oneOf, text } from "../routing/input.ts";
 import { moveJson, planSummaryJson } from "../routing/operation-presentation.ts";
 import { consistencyQuery, pageOf, pageQuery } from "../routing/parameters.ts";
-import { DESCRIBE_CLUSTER, type Route, route } from "../routing/route.ts";
+import {
+  DESCRIBE_CLUSTER,
+  type Route,
+  route,
+  UNKNOWN_BROKER,
+  UNKNOWN_TOPIC,
+} from "../routing/route.ts";
 import { OPERATION_SCHEMAS, PLAN_GOALS } from "../schemas/operation-schemas.ts";
 
 const PAUSE_MS = 250;
@@ -55,6 +61,7 @@ const get = route({
       schema: OPERATION_SCHEMAS.KafkaReassignmentPlan,
     },
   },
+  errors: { ...UNKNOWN_TOPIC, ...UNKNOWN_BROKER, 40002: "The brokers cannot reach the goal." },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const { request, quorumClient } = call;

@@ -17,7 +17,14 @@ import {
   topicName,
 } from "../routing/parameters.ts";
 import { reassignmentJson } from "../routing/presentation.ts";
-import { ALTER_CLUSTER, DESCRIBE_CLUSTER, type Route, route } from "../routing/route.ts";
+import {
+  ALTER_CLUSTER,
+  DESCRIBE_CLUSTER,
+  type Route,
+  route,
+  UNKNOWN_PARTITION,
+  UNKNOWN_TOPIC,
+} from "../routing/route.ts";
 import type { Call } from "../routing/route-context.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
 import { PARTITION } from "./partitions.ts";
@@ -91,6 +98,7 @@ const listOfTopic = route({
       schema: TOPIC_SCHEMAS.KafkaReassignmentList,
     },
   },
+  errors: UNKNOWN_TOPIC,
   permission: DESCRIBE_CLUSTER,
   secondPermission: SEE_TOPIC,
   handle: async (call) =>
@@ -131,6 +139,7 @@ const get = route({
   responses: {
     200: { description: "The reassignment.", schema: TOPIC_SCHEMAS.KafkaReassignment },
   },
+  errors: { ...UNKNOWN_PARTITION, 404: "The partition has no reassignment in progress." },
   permission: DESCRIBE_CLUSTER,
   secondPermission: SEE_TOPIC,
   async handle(call) {
@@ -173,6 +182,10 @@ const start = route({
   params: partitionParams,
   body: fields({ replicas }),
   responses: { 204: { description: "Started or completed.", schema: null } },
+  errors: {
+    ...UNKNOWN_PARTITION,
+    40002: "A replica is duplicated, or its broker is not registered or gets no new replicas.",
+  },
   permission: ALTER_CLUSTER,
   handle: (call) => alterReassignment(call, call.body.replicas),
 });
@@ -186,6 +199,11 @@ const cancel = route({
   summary: "Cancel the reassignment of a partition",
   params: partitionParams,
   responses: { 204: { description: "Cancelled.", schema: null } },
+  errors: {
+    ...UNKNOWN_PARTITION,
+    404: "The partition has no reassignment in progress.",
+    40002: "The cancellation would need an unclean election.",
+  },
   permission: ALTER_CLUSTER,
   handle: (call) => alterReassignment(call, null),
 });
@@ -217,6 +235,9 @@ const alter = route({
       description: "The result for each partition.",
       schema: TOPIC_SCHEMAS.KafkaReassignmentResultList,
     },
+  },
+  errors: {
+    40002: "The request has too many changes. Errors of single partitions are in the response.",
   },
   permission: ALTER_CLUSTER,
   async handle(call) {

@@ -15,7 +15,13 @@ import { CLUSTER } from "../routing/cluster-path.ts";
 import { boolean, booleanText, fields, text } from "../routing/input.ts";
 import { brokerId } from "../routing/parameters.ts";
 import { brokerJson } from "../routing/presentation.ts";
-import { ALTER_CLUSTER, DESCRIBE_CLUSTER, type Route, route } from "../routing/route.ts";
+import {
+  ALTER_CLUSTER,
+  DESCRIBE_CLUSTER,
+  type Route,
+  route,
+  UNKNOWN_BROKER,
+} from "../routing/route.ts";
 import { CLUSTER_SCHEMAS } from "../schemas/cluster-schemas.ts";
 import { RESTART_SCHEMAS } from "../schemas/restart-schemas.ts";
 import { BROKER } from "./brokers.ts";
@@ -44,6 +50,7 @@ const checkStop = route({
     allow_unavoidable: v.optional(booleanText(ALLOW_UNAVOIDABLE), "false"),
   },
   responses: { 200: { description: "The result.", schema: RESTART_SCHEMAS.KafkaStopCheck } },
+  errors: { 404: "A broker is not registered, or the rack has no broker." },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const { quorumClient, query, request } = call;
@@ -153,7 +160,6 @@ const enable = route({
   method: "PUT",
   operationId: "enableMaintenance",
   client: "brokers.enableMaintenance",
-  errors: [409],
   summary: "Reserve a broker for a restart, and move its leaderships away",
   description:
     "The stop check and the reservation are one decision. The error code is 40905 while partitions need the broker, or another holder has it. The broker can be stopped when maintenance.state is drained.",
@@ -162,6 +168,12 @@ const enable = route({
     allow_unavoidable: v.optional(v.pipe(boolean, v.description(ALLOW_UNAVOIDABLE)), false),
     force: v.optional(v.pipe(boolean, v.description("Skip the stop check.")), false),
   }),
+  errors: {
+    ...UNKNOWN_BROKER,
+    40002: "The quorum has Apache voters.",
+    40905:
+      "Partitions need the broker, or another holder has reserved it. Repeat the request later.",
+  },
   async handle(call) {
     const { broker } = await call.quorumClient.call("change-maintenance", {
       change: {
@@ -190,6 +202,7 @@ const disable = route({
     ),
     force: v.optional(booleanText("Do not wait until the broker is in sync."), "false"),
   },
+  errors: UNKNOWN_BROKER,
   async handle(call) {
     const { broker } = await call.quorumClient.call("change-maintenance", {
       change: {

@@ -13,7 +13,7 @@ import {
   requireTopicName,
   topicName,
 } from "../routing/parameters.ts";
-import { type Route, route } from "../routing/route.ts";
+import { type Route, route, UNKNOWN_TOPIC } from "../routing/route.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
 import { alteration, changes } from "./config-calls.ts";
 import { CHANGE, CHANGED, type ConfigRouteOptions, configRoutes, READ } from "./config-routes.ts";
@@ -26,6 +26,7 @@ const ofTopic = {
   params: { topic_name: topicName },
   schemas: { one: TOPIC_SCHEMAS.KafkaTopicConfig, list: TOPIC_SCHEMAS.KafkaTopicConfigList },
   permissionOn: { resourceType: "TOPIC", resource: onTopicOfPath },
+  errors: UNKNOWN_TOPIC,
   refusesUnknownConfigs: true,
   collection: "configs",
   resourceOf: ({ topic_name: name }) => ({ type: "topic", name: requireTopicName(String(name)) }),
@@ -91,6 +92,9 @@ const alterMany = route({
       description: "Some topics were not changed.",
       schema: TOPIC_SCHEMAS.TopicConfigFailures,
     },
+  },
+  errors: {
+    40002: "The request has too many changes. Errors of single topics are in the response.",
   },
   permission: { operation: CHANGE, ...EACH },
   async handle(call) {

@@ -32,7 +32,7 @@ import {
   topicName,
 } from "../routing/parameters.ts";
 import { topicJson } from "../routing/presentation.ts";
-import { ETAG_HEADER, type Route, route, withEtag } from "../routing/route.ts";
+import { ETAG_HEADER, type Route, route, UNKNOWN_TOPIC, withEtag } from "../routing/route.ts";
 import type { Call } from "../routing/route-context.ts";
 import { suggestion } from "../routing/similar-names.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
@@ -108,6 +108,7 @@ const get = route({
   params: { topic_name: topicName },
   query: { ...consistencyQuery, ...operationsQuery },
   ...withEtag({ description: "The topic.", schema: TOPIC_SCHEMAS.KafkaTopic }),
+  errors: UNKNOWN_TOPIC,
   permission: { operation: "DESCRIBE", resourceType: "TOPIC", resource: onTopicOfPath },
   async handle(call) {
     const name = requireTopicName(call.params.topic_name);
@@ -198,6 +199,10 @@ const create = route({
       headers: { Location: "The topic." },
     },
   },
+  errors: {
+    40002:
+      "The topic exists, too few brokers are active, or the name, an assignment or a config is invalid.",
+  },
   permission: {
     operation: "CREATE",
     resourceType: "TOPIC",
@@ -259,7 +264,10 @@ const addPartitions = route({
       headers: ETAG_HEADER,
     },
   },
-  errors: [412],
+  errors: {
+    ...UNKNOWN_TOPIC,
+    40002: "The topic has as many partitions or more, or too few brokers are active.",
+  },
   permission: { operation: "ALTER", resourceType: "TOPIC", resource: onTopicOfPath },
   async handle(call) {
     const name = requireTopicName(call.params.topic_name);
@@ -293,7 +301,7 @@ const remove = route({
   params: { topic_name: topicName },
   headers: TAKES_IF_MATCH,
   responses: { 204: { description: "Deleted.", schema: null } },
-  errors: [412],
+  errors: { ...UNKNOWN_TOPIC, 40002: "delete.topic.enable is false." },
   permission: { operation: "DELETE", resourceType: "TOPIC", resource: onTopicOfPath },
   async handle(call) {
     const name = requireTopicName(call.params.topic_name);

@@ -35,6 +35,8 @@ export async function respondWithinMemory(
   context: GatewayContext,
   handle: () => Promise<Response>,
 ): Promise<Response> {
+  // Each page of a complete list has its own reservation.
+  context.set("reservation", undefined);
   try {
     return await counted(context, await handle());
   } catch (error) {

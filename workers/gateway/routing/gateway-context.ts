@@ -24,7 +24,7 @@ export interface GatewayVariables {
   /** Set when the body of the response is within the limits on slow clients. */
   isLimited?: boolean;
   /** The memory for which a read has waited. */
-  reservation?: Permit;
+  reservation?: Permit | undefined;
   /** Set for a response that is not part of the API: a file of the console, or an accepted WebSocket. */
   hasOwnHeaders?: true;
 }

@@ -82,14 +82,14 @@ export function consistencyOf(query: {
   return { kind: "committed" };
 }
 
-/** The query parameters of paginated lists. `maxItems` is the maximum and the default of page_size. */
+/** The query parameters of paginated lists. `maxItems` is the maximum of page_size, and the size of the pages of a complete list. */
 export function pageQuery(maxItems: number) {
   return {
     page_size: v.optional(
       integerText(
         1,
         maxItems,
-        "The maximum number of items. A page with fewer items is not necessarily the last.",
+        "The maximum number of items. A page with fewer items is not necessarily the last. Without page_size and page_token, the response is the complete list.",
       ),
       String(maxItems),
     ),

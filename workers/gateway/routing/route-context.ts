@@ -26,6 +26,8 @@ export class Call<P, Q, B, R = unknown> {
   readonly query: Q;
   readonly body: B;
   readonly clusterId: string;
+  /** Applied to the body of `ok`, for a page that is a part of a complete list. */
+  readonly #rewrite: (json: string) => string;
   #links: Links | null = null;
   #etag: string | null = null;
 
@@ -37,7 +39,9 @@ export class Call<P, Q, B, R = unknown> {
       readonly query: Q;
       readonly body: B;
     },
+    rewrite = (json: string) => json,
   ) {
+    this.#rewrite = rewrite;
     this.context = context;
     this.params = checked.params;
     this.query = checked.query;
@@ -91,7 +95,7 @@ export class Call<P, Q, B, R = unknown> {
 
   #json(text: string): Response {
     const headers = { "Content-Type": "application/json", ...this.#etagHeader() };
-    return new Response(responseBody(this.context, text), { headers });
+    return new Response(responseBody(this.context, this.#rewrite(text)), { headers });
   }
 
   #etagHeader(): Record<string, string> {

@@ -5,7 +5,6 @@
 
 import * as v from "valibot";
 import type { AclOperation, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
-import type { ErrorStatus } from "../http/kafka-error.ts";
 import { IDEMPOTENCY_KEY } from "../quorum/idempotency.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { CLUSTER } from "./cluster-path.ts";
@@ -54,7 +53,7 @@ export const CLUSTER_ACTION = {
 /** A successful response. */
 export interface RouteResponse {
   readonly description: string;
-  /** Null without a body. */
+  /** Null without a body. For a stream of lines or events, the schema of one of them. */
   readonly schema: v.GenericSchema | null;
   /** application/json when absent. */
   readonly mediaType?: string;
@@ -63,6 +62,13 @@ export interface RouteResponse {
 }
 
 type Responses = Readonly<Record<number, RouteResponse>>;
+
+/** Under each error code, when it occurs and what the client should do. */
+export type RouteErrors = Readonly<Record<number, string>>;
+
+export const UNKNOWN_TOPIC = { 40403: "The topic does not exist." };
+export const UNKNOWN_PARTITION = { 40403: "The topic or the partition does not exist." };
+export const UNKNOWN_BROKER = { 404: "The broker is not registered." };
 
 interface RouteDeclaration {
   readonly method: Method;
@@ -80,8 +86,8 @@ interface RouteDeclaration {
   /** Request headers that the handler reads, with their descriptions. */
   readonly headers?: Readonly<Record<string, string>>;
   readonly responses: Responses;
-  /** Error statuses in addition to those that follow from the other fields. */
-  readonly errors?: readonly ErrorStatus[];
+  /** The errors in addition to those that follow from the other fields, such as a missing permission. */
+  readonly errors?: RouteErrors;
   /** "token" when any valid access token suffices; null for public routes. */
   readonly permission: RoutePermission | "token" | null;
   /** An additional permission that is required. */

@@ -2,7 +2,10 @@
 
 import * as v from "valibot";
 
-export const related = v.strictObject({ related: v.string() });
+export const related = v.pipe(
+  v.strictObject({ related: v.string() }),
+  v.description("A link to the resource of this name."),
+);
 export const int = v.pipe(v.number(), v.integer());
 export const count = v.pipe(v.number(), v.integer(), v.minValue(0));
 export const ids = v.array(int);
@@ -13,11 +16,14 @@ export const authorizedOperations = v.pipe(
   ),
 );
 
+const ResourceMetadata = v.strictObject({ self: v.string(), resource_name: v.string() });
+const ListMetadata = v.strictObject({ self: v.string(), next: v.nullable(v.string()) });
+
 /** A resource: `kind`, `metadata`, `cluster_id` and its own fields. */
 export function item<const K extends string, const E extends v.ObjectEntries>(kind: K, entries: E) {
   return v.strictObject({
     kind: v.literal(kind),
-    metadata: v.strictObject({ self: v.string(), resource_name: v.string() }),
+    metadata: ResourceMetadata,
     cluster_id: v.string(),
     ...entries,
   });
@@ -31,13 +37,16 @@ export function list<
 >(kind: K, of: S, more?: E) {
   return v.strictObject({
     kind: v.literal(kind),
-    metadata: v.strictObject({ self: v.string(), next: v.nullable(v.string()) }),
+    metadata: ListMetadata,
     data: v.array(of),
     ...(more as E),
   });
 }
 
-export const ERROR_SCHEMAS = {
+export const COMMON_SCHEMAS = {
+  ResourceMetadata,
+  ListMetadata,
+  Relationship: related,
   Error: v.strictObject({
     error_code: v.pipe(int, v.description("The HTTP status or a more specific five-digit code.")),
     message: v.pipe(v.string(), v.description("The reason and the allowed values.")),

@@ -29,6 +29,32 @@ test.each(["Bearer", "bearer", "BEARER"])("%s is the scheme", async (scheme) => 
   expect(credentials).toEqual({ tokenId: ID, secretHash: await secretHash(SECRET) });
 });
 
+test.each(["", "alice", "\xe9"])(
+  "Basic has the token as the password of the user %j",
+  async (user) => {
+    const credentials = await credentialsOf(headersWith(`basic ${btoa(`${user}:${TOKEN}`)}`));
+    expect(credentials).toEqual({ tokenId: ID, secretHash: await secretHash(SECRET) });
+  },
+);
+
+test.each([
+  ["Origin", "https://other.example"],
+  ["Origin", "null"],
+  ["Sec-Fetch-Site", "cross-site"],
+  ["Sec-Fetch-Site", "none"],
+])(
+  "Basic is refused without a Basic challenge for a browser's request with %s: %s",
+  async (name, value) => {
+    const headers = headersWith(`Basic ${btoa(`alice:${TOKEN}`)}`);
+    headers.set(name, value);
+    await expect(credentialsOf(headers)).rejects.toMatchObject({
+      status: 401,
+      message: expect.stringContaining("Browsers cannot use Basic"),
+      headers: { "WWW-Authenticate": "Bearer" },
+    });
+  },
+);
+
 test("controllers get the SHA-256 of the secret", async () => {
   const hash = await secretHash("abc");
   expect(Buffer.from(hash).toString("hex")).toBe(
@@ -42,7 +68,12 @@ test("a request without an Authorization header has no credentials", async () =>
 
 test.each([
   ["", "Unsupported authentication scheme."],
-  ["Basic dTpw", "Unsupported authentication scheme."],
+  ["Digest dTpw", "Unsupported authentication scheme."],
+  ["Basic dTpw", "not an access token."],
+  ["Basic", "Malformed Basic credentials"],
+  ["Basic d", "Malformed Basic credentials"],
+  [`Basic ${btoa(TOKEN)}`, "Malformed Basic credentials"],
+  [`Basic ${btoa(`${TOKEN}:`)}`, "Malformed Basic credentials"],
   [TOKEN, "Unsupported authentication scheme."],
   ["Bearer", "Malformed bearer token in the Authorization header."],
   [`Bearer ${TOKEN} x`, "Malformed bearer token in the Authorization header."],

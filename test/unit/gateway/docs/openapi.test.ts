@@ -53,14 +53,16 @@ test("the OpenAPI document has the ranges of query parameters and the required f
     in: "query",
     required: false,
     description:
-      "The maximum number of items. A page with fewer items is not necessarily the last.",
-    schema: { type: "integer", minimum: 1, maximum: 1000, default: 1000 },
+      "The maximum number of items. A page with fewer items is not necessarily the last. Without page_size and page_token, the response is the complete list.",
+    schema: { type: "integer", format: "int32", minimum: 1, maximum: 1000 },
   });
   const { schema } = topics.post.requestBody.content["application/json"];
   expect(schema).toMatchObject({ required: ["topic_name"], additionalProperties: false });
   expect(schema.properties.replicas_assignments).toEqual({
     type: "object",
-    additionalProperties: { type: "array", items: { type: "integer" } },
+    additionalProperties: { type: "array", items: { type: "integer", format: "int32" } },
+    description:
+      "The brokers of each partition, by its index. The first one is the preferred leader.",
     default: {},
   });
   expect(topics.post["x-required-right"]).toEqual({

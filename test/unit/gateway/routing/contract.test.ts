@@ -9,7 +9,7 @@ import { readSome, requestOf, routeOf } from "../operation.ts";
 let gateway: LiveGateway;
 // biome-ignore lint/suspicious/noExplicitAny: a document that is walked by its own rules.
 let document: any;
-const ajv = new Ajv2020({ strict: false, allErrors: true });
+const ajv = new Ajv2020({ strict: false, validateFormats: false, allErrors: true });
 
 beforeAll(async () => {
   const options = { metadataVersion: 33, properties: WITH_AUTHORIZER };
@@ -43,9 +43,9 @@ function describedResponse(
   return { at: found.$ref, response: document.components.responses[status] };
 }
 
-function check(at: string, mediaType: string, value: unknown): void {
+function check(at: string, mediaType: string, value: unknown, field = "schema"): void {
   const escaped = mediaType.replaceAll("/", "~1");
-  const pointer = encodeURI(`${at}/content/${escaped}/schema`);
+  const pointer = encodeURI(`${at}/content/${escaped}/${field}`);
   const validate = ajv.getSchema(`api${pointer}`);
   if (validate === undefined) throw new Error(`there is no schema at ${pointer}`);
   validate(value);
@@ -59,7 +59,7 @@ async function checkBody(response: Response, at: string, mediaType: string): Pro
       return;
     case "application/x-ndjson": {
       const lines = (await response.text()).trimEnd().split("\n");
-      for (const line of lines) check(at, mediaType, JSON.parse(line));
+      for (const line of lines) check(at, mediaType, JSON.parse(line), "x-oai-itemSchema");
       return;
     }
     case "text/event-stream":

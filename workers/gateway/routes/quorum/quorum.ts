@@ -235,6 +235,7 @@ const getController = route({
   params: { controller_id: controllerId },
   query: consistencyQuery,
   responses: { 200: { description: "The controller.", schema: CLUSTER_SCHEMAS.KafkaController } },
+  errors: { 404: "The controller is not registered." },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const id = call.params.controller_id;
@@ -255,6 +256,10 @@ const unregisterController = route({
   description: "Requires metadata.version 33 (4.4-IV2). A voter cannot be unregistered.",
   params: { controller_id: controllerId },
   responses: { 204: { description: "Unregistered.", schema: null } },
+  errors: {
+    404: "The controller is not registered.",
+    40002: "The controller is a voter, or metadata.version is too low.",
+  },
   permission: ALTER_CLUSTER,
   async handle(call) {
     const request = { controllerId: call.params.controller_id };

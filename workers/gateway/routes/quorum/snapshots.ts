@@ -89,6 +89,7 @@ const create = route({
       schema: SNAPSHOT_SCHEMAS.SnapshotCreation,
     },
   },
+  errors: { 400: "end_offset is beyond the committed log." },
   permission: ALTER_CLUSTER,
   worksOnFollower: true,
   noIdempotencyReason: "A snapshot changes no metadata, so the request can be repeated.",
@@ -133,6 +134,7 @@ const download = route({
       },
     },
   },
+  errors: { 404: "The active controller does not have this snapshot." },
   permission: CLUSTER_ACTION,
   async handle(call) {
     await call.quorumClient.authenticate(requiredAction(CLUSTER_ACTION));

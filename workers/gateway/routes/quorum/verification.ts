@@ -84,6 +84,7 @@ const get = route({
   description:
     "Waits for 1 s at most until it is complete. After a change of the leader the response is 404: start the verification again.",
   responses,
+  errors: { 404: "The active controller has not begun a verification since its election." },
   permission: ALTER_CLUSTER,
   async handle(call) {
     return call.ok(verificationJson(call.links, await awaitReport(call.quorumClient, false)));

@@ -73,7 +73,12 @@ const add = route({
     ),
   }),
   responses: { 204: { description: "The new voters are committed.", schema: null } },
-  errors: [409],
+  errors: {
+    409: "The controller is a voter already.",
+    40002: "The voters are fixed, kraft.version is 0, or the controller cannot be a voter.",
+    40905:
+      "The controller has not caught up, or another change is in progress. Repeat the request.",
+  },
   permission: ALTER_CLUSTER,
   async handle(call) {
     const { controller_id: voterId, directory_id, listeners, region, port } = call.body;
@@ -111,7 +116,12 @@ const remove = route({
   params: { controller_id: integerText(0, 2 ** 31 - 1, "The id of a voter.") },
   query: { directory_id: directoryId("Removes the voter only if it has this directory id.") },
   responses: { 204: { description: "The new voters are committed.", schema: null } },
-  errors: [409],
+  errors: {
+    404: "The controller is not a voter.",
+    40002: "The voters are fixed, kraft.version is 0, or this is the only voter.",
+    40905:
+      "No majority of the remaining voters responds, or another change is in progress. Repeat the request.",
+  },
   permission: ALTER_CLUSTER,
   async handle(call) {
     const voterId = call.params.controller_id;
@@ -146,7 +156,11 @@ const transfer = route({
   responses: {
     200: { description: "The voter leads.", schema: CLUSTER_SCHEMAS.KafkaQuorumLeader },
   },
-  errors: [409],
+  errors: {
+    404: "The controller is not a voter.",
+    40002: "The quorum cannot hand over to this voter.",
+    40905: "The voter has not caught up in time. Repeat the request.",
+  },
   permission: ALTER_CLUSTER,
   noIdempotencyReason: "A transfer to the leader changes nothing, so the request can be repeated.",
   async handle(call) {

@@ -53,6 +53,8 @@ function newSecret(): string {
   return base64url(randomBytes(SECRET_BYTES));
 }
 
+const UNKNOWN_TOKEN = { 404: "The access token does not exist." };
+
 const list = route({
   method: "GET",
   path: TOKENS,
@@ -87,6 +89,7 @@ const get = route({
   description: "No permission is needed for the caller's own token.",
   params: { token_id: tokenId },
   responses: { 200: { description: "The token.", schema: ACCESS_TOKEN_SCHEMAS.KafkaAccessToken } },
+  errors: UNKNOWN_TOKEN,
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const { token_id: id } = call.params;
@@ -129,6 +132,7 @@ const create = route({
       headers: { Location: "The token." },
     },
   },
+  errors: { 40002: "The cluster has too many access tokens, or the quorum has Apache voters." },
   permission: ALTER_CLUSTER,
   async handle(call) {
     const { body, quorumClient } = call;
@@ -172,6 +176,7 @@ const rotate = route({
   responses: {
     200: { description: "Rotated.", schema: ACCESS_TOKEN_SCHEMAS.KafkaAccessTokenShown },
   },
+  errors: { ...UNKNOWN_TOKEN, 40002: "A later rotation has overtaken this one." },
   permission: ALTER_CLUSTER,
   async handle(call) {
     const { token_id: id } = call.params;
@@ -199,6 +204,10 @@ const revoke = route({
   params: { token_id: tokenId },
   noIdempotencyReason: "a retry after a successful revocation gets 404.",
   responses: { 204: { description: "Revoked.", schema: null } },
+  errors: {
+    ...UNKNOWN_TOKEN,
+    40002: "This is the administrator's last token that does not expire.",
+  },
   permission: ALTER_CLUSTER,
   async handle(call) {
     await call.quorumClient.revokeToken(call.params.token_id);

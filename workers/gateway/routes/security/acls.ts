@@ -114,6 +114,7 @@ const search = route({
     ...consistencyQuery,
   },
   responses: { 200: { description: "A page of ACLs.", schema: SECURITY_SCHEMAS.KafkaAclList } },
+  errors: { 40002: "The cluster has no authorizer." },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const read = { what: "acls", filter: filterOf(call.query), page: pageOf(call.query) } as const;
@@ -152,6 +153,7 @@ const create = route({
   summary: "Create an ACL",
   body: entry,
   responses: CREATED,
+  errors: { 40002: "The ACL is invalid, or the cluster has no authorizer." },
   permission: ALTER_CLUSTER,
   async handle(call) {
     const request = { creations: [creationOf(call.body)] };
@@ -180,6 +182,7 @@ const createMany = route({
     ...CREATED,
     207: { description: "Some ACLs were not created.", schema: SECURITY_SCHEMAS.AclFailures },
   },
+  errors: { 40002: "All ACLs are invalid, or the cluster has no authorizer." },
   permission: ALTER_CLUSTER,
   async handle(call) {
     const request = { creations: call.body.data.map(creationOf) };
@@ -215,6 +218,7 @@ const remove = route({
   responses: {
     200: { description: "The deleted ACLs.", schema: SECURITY_SCHEMAS.KafkaAclsDeleted },
   },
+  errors: { 40002: "The filter matches too many ACLs, or the cluster has no authorizer." },
   permission: ALTER_CLUSTER,
   async handle(call) {
     const { resourceType, resourceName, patternType, principal, host, ...rest } = filterOf(

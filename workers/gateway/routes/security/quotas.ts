@@ -80,6 +80,7 @@ const alter = route({
     validate_only: v.optional(boolean, false),
   }),
   responses: { 204: { description: "Changed.", schema: null } },
+  errors: { 40002: "The entity, the name of a quota or its value is invalid." },
   permission: { operation: "ALTER_CONFIGS", resourceType: "CLUSTER", resource: "cluster" },
   async handle(call) {
     const { entity: given, quotas, validate_only: validateOnly } = call.body;

@@ -55,6 +55,8 @@ async function credentialsOf(
   return credentials.filter((credential) => credential.name === name);
 }
 
+const UNKNOWN_CREDENTIAL = { 404: "The user has no credential for this mechanism." };
+
 const list = route({
   method: "GET",
   path: USERS,
@@ -94,6 +96,7 @@ const get = route({
       schema: SECURITY_SCHEMAS.KafkaScramCredentialList,
     },
   },
+  errors: { 404: "The user has no credentials." },
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const name = call.params.user_name;
@@ -120,6 +123,7 @@ const getOne = route({
       schema: SECURITY_SCHEMAS.KafkaScramCredential,
     },
   },
+  errors: UNKNOWN_CREDENTIAL,
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const { user_name: name, mechanism: scramMechanismName } = call.params;
@@ -213,6 +217,7 @@ const set = route({
   authorizeFirst: (quorumClient, params) =>
     authorizeChange(quorumClient, (params as { user_name: string }).user_name),
   responses: { 204: { description: "Set.", schema: null } },
+  errors: { 40002: "The credential is not acceptable, or metadata.version is too low for SCRAM." },
   permission: ALTER_CLUSTER,
   async handle(call) {
     const { user_name: name, mechanism: by } = call.params;
@@ -240,6 +245,7 @@ const remove = route({
   summary: "Delete a SCRAM credential of a user",
   params: { user_name: userName, mechanism },
   responses: { 204: { description: "Deleted.", schema: null } },
+  errors: { ...UNKNOWN_CREDENTIAL, 40002: "metadata.version is too low for SCRAM." },
   permission: ALTER_CLUSTER,
   async handle(call) {
     const { user_name: name, mechanism: by } = call.params;

@@ -1,0 +1,149 @@
+/**
+ * Prints the examples of the OpenAPI document. It sends the example requests of the tests to a cluster in virtual time, and keeps
+ * the first success of each operation. It runs as a process of its own, because it replaces the clock and the random source.
+ */
+
+import { createHash } from "node:crypto";
+import { Prng } from "../../src/base/prng.ts";
+import { EXAMPLES, type Example } from "../../test/unit/gateway/every-operation.ts";
+import {
+  BOOTSTRAP_TOKEN,
+  LiveGateway,
+  WITH_AUTHORIZER,
+} from "../../test/unit/gateway/live-gateway.ts";
+import { readSome, requestOf } from "../../test/unit/gateway/operation.ts";
+import { AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
+import type { RecordedExample } from "../../workers/gateway/docs/openapi.ts";
+import { DEPLOYMENT_ROUTES } from "../../workers/gateway/registry/deployment-routes.ts";
+import { clientCall } from "../client-methods.ts";
+import { apiDocument, endpointsOf } from "../openapi-types.ts";
+import { WRITTEN_EXAMPLES } from "./written-examples.ts";
+
+const ORIGIN = "http://127.0.0.1:8080";
+const STREAM_LINES = 3;
+const CONTROLLERS = [1, 2, 3].map((id) => ({ id, host: "127.0.0.1", port: 9092 + id }));
+const WITH_BOOTSTRAP_TOKEN = { Authorization: `Bearer ${BOOTSTRAP_TOKEN}` };
+
+const recorded = new Map(Object.entries(WRITTEN_EXAMPLES));
+
+function newGateway(): LiveGateway {
+  const properties = {
+    ...WITH_AUTHORIZER,
+    "super.users": "User:admin",
+    [AUTHENTICATION_REQUIRED]: "true",
+  };
+  const gateway = new LiveGateway(21, { properties, bootstrapToken: BOOTSTRAP_TOKEN });
+  Date.now = () => gateway.cluster.nowMs;
+  return gateway;
+}
+
+/** Returns the whole body of a JSON response. */
+// biome-ignore lint/suspicious/noExplicitAny: later requests use any field of it.
+async function record(gateway: LiveGateway, example: Example): Promise<any> {
+  const { target, init } = requestOf(gateway, example);
+  const sent = await gateway.raw(ORIGIN + target, init);
+  const response = await contentOf(sent);
+  if (sent.ok && !recorded.has(example.operationId)) {
+    const shown = { target, body: example.body, status: sent.status };
+    recorded.set(example.operationId, { ...shown, response: shortened(response) });
+  }
+  return response;
+}
+
+async function contentOf(response: Response): Promise<unknown> {
+  const type = response.headers.get("Content-Type") ?? "";
+  if (type.startsWith("application/json")) return response.json();
+  if (type === "" || type === "application/octet-stream") return response.body?.cancel();
+  const separator = type === "text/event-stream" ? "\n\n" : "\n";
+  const text = await readSome(response, (start) => start.split(separator).length > STREAM_LINES);
+  return text.split(separator).slice(0, STREAM_LINES).join(separator) + separator;
+}
+
+/** Keeps the first item of each list of objects. */
+function shortened(value: unknown): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return typeof value[0] === "object" ? [shortened(value[0])] : value;
+  return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, shortened(inner)]));
+}
+
+/** The requests that the tests expect to fail, because a success needs a value from an earlier response or a quiet cluster. */
+async function recordCluster(gateway: LiveGateway): Promise<void> {
+  const send = (operationId: string, rest: Omit<Example, "operationId">) =>
+    record(gateway, { operationId, ...rest });
+  const { clusterId: cluster_id } = gateway.cluster.document;
+  const body = { cluster_id, metadata_version: 33, controllers: CONTROLLERS };
+  gateway.token = (
+    await send("createCluster", { body, headers: WITH_BOOTSTRAP_TOKEN })
+  ).access_token;
+  await send("transferLeadership", { body: { controller_id: (gateway.cluster.leader() % 3) + 1 } });
+  for (const broker_id of [101, 102, 104]) {
+    const listeners = [{ name: "PLAINTEXT", host: `broker-${broker_id}.example.com`, port: 9092 }];
+    const { broker_epoch } = await send("registerBroker", { body: { broker_id, listeners } });
+    const body = { broker_epoch, current_metadata_offset: broker_epoch };
+    await send("sendHeartbeat", { params: { broker_id }, body });
+  }
+  await send("startOperation", { body: { goal: "rebalance", validate_only: true } });
+  await send("decommissionBrokers", { body: { broker_ids: [104] } });
+  gateway.cluster.run(1000);
+  await gateway.makeToken("User:alice");
+  for (const example of EXAMPLES) await record(gateway, example);
+}
+
+async function recordRestore(source: LiveGateway): Promise<void> {
+  const backup = Buffer.from(
+    await (await source.raw(`${source.clusterPath}/backup`)).arrayBuffer(),
+  );
+  const start = backup.indexOf("\n") + 1;
+  const { cluster_id, end_offset, epoch, size_bytes } = JSON.parse(
+    backup.toString("utf8", 0, start),
+  );
+  const restore_id = createHash("sha256").update(backup.subarray(start)).digest("hex");
+  const target = newGateway();
+  const send = (operationId: string, body?: unknown, position = 0) =>
+    record(target, {
+      operationId,
+      params: { restore_id, position },
+      body,
+      headers: WITH_BOOTSTRAP_TOKEN,
+    });
+  const part = (from: number, to?: number) => ({
+    end_offset,
+    epoch,
+    data: backup.toString("base64", start + from, to && start + to),
+  });
+  await send("getRestore");
+  // The first part is short, because it becomes the example.
+  await send("uploadRestorePart", part(0, 48));
+  await send("uploadRestorePart", part(48), 48);
+  await send("finishRestore", {
+    cluster_id,
+    end_offset,
+    epoch,
+    size_bytes,
+    controllers: CONTROLLERS,
+  });
+}
+
+const prng = Prng.fromNumber(1);
+crypto.getRandomValues = (array) => {
+  const bytes = array as Uint8Array;
+  bytes.set(bytes.map(() => prng.below(256)));
+  return array;
+};
+const gateway = newGateway();
+await recordCluster(gateway);
+await recordRestore(gateway);
+
+const document = apiDocument();
+const lines = endpointsOf(document).flatMap((endpoint) => {
+  const example: RecordedExample | undefined = recorded.get(endpoint.operationId);
+  const client = DEPLOYMENT_ROUTES.find((one) => one.operationId === endpoint.operationId)?.client;
+  if (example === undefined) return [];
+  const call = client
+    ? clientCall({ ...endpoint, client }, example, document.components.schemas)
+    : undefined;
+  return `"${endpoint.operationId}": ${JSON.stringify({ ...example, call })}`;
+});
+// Scanners would report a secret that looks real.
+const json = lines.join(",\n").replaceAll(/(?<=kr_[\w-]{12}_)[\w-]{43}/g, "x".repeat(43));
+process.stdout.write(`{\n${json}\n}\n`);

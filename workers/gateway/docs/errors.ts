@@ -1,0 +1,47 @@
+/** The error codes of each operation: those that its route declares, and those that follow from the rest of the declaration. */
+
+import { IF_MATCH } from "../routing/etags.ts";
+import { isClusterScoped, type Route, type RouteErrors } from "../routing/route.ts";
+
+/** What these error codes mean for any operation. */
+export const COMMON_ERRORS: RouteErrors = {
+  400: "The request is malformed, or a field, parameter or offset is invalid.",
+  404: "The cluster does not exist.",
+  413: "The request body is too large.",
+  414: "The URL is too long.",
+  415: "The content type is not application/json.",
+  40101: "The token is missing or invalid.",
+  40301: "The caller lacks the required permission.",
+  40302: "The gateway requires no tokens, and the client is not on its machine.",
+  41201: "The resource does not have an ETag of If-Match. The header ETag has the current one.",
+  42201: "The Idempotency-Key was already used for another request.",
+  42202: "The quorum has Apache voters, and accepts no Idempotency-Key.",
+  42901: "A quota or a limit of the controller is exceeded. Wait for Retry-After seconds.",
+  42902: "The principal sends too many requests, or the gateway has no free memory.",
+  42903: "Too many authentications from this address have failed.",
+  50002: "Internal error. The gateway's log has the reason under the request id.",
+  50003: "No controller is active, or the outcome is unknown. The message says which.",
+  50302: "An Apache controller leads, or `quorate follow` is still copying the metadata.",
+};
+
+/** The HTTP status of an error code. Confluent's API defines 50003 for status 503. */
+export function statusOf(errorCode: number): number {
+  return errorCode === 50003 ? 503 : Number(String(errorCode).slice(0, 3));
+}
+
+/** The error codes that a route can respond with, and what each one means there. */
+export function errorsOf(route: Route): RouteErrors {
+  const common = [
+    ...[400, 414, 40302, 50002],
+    ...(route.permission === null ? [] : [40101, 40301, 42901, 42902, 42903, 50003, 50302]),
+    ...(isClusterScoped(route) ? [404] : []),
+    ...(route.body === null ? [] : [413, 415]),
+    ...(route.takesIdempotencyKey ? [42201, 42202] : []),
+    ...(route.headers?.[IF_MATCH] === undefined ? [] : [41201]),
+  ];
+  const errors: Record<number, string> = { ...route.errors };
+  if ("page_token" in route.query)
+    errors[40002] = `${errors[40002] ?? ""} The page_token is not one of this list.`.trim();
+  for (const code of common) errors[code] = `${errors[code] ?? ""} ${COMMON_ERRORS[code]}`.trim();
+  return errors;
+}

@@ -1,0 +1,97 @@
+/**
+ * Sends a whole list to a client that asks for no page. Confluent's clients cannot ask for one, and do not follow `metadata.next`.
+ * The handler of the route runs once for each page, so the list needs no more memory or work at a time than a page.
+ */
+
+import { wait } from "../../bindings/timers.ts";
+import { HttpError } from "../http/kafka-error.ts";
+import type { GatewayContext } from "./gateway-context.ts";
+import type { Route } from "./route.ts";
+
+/** Runs the handler for one page. `rewrite` turns the JSON of the page into the body of the response. */
+type PageResponder = (
+  pageToken: string | undefined,
+  rewrite: (json: string) => string,
+) => Promise<Response>;
+
+interface Page {
+  readonly kind: string;
+  readonly metadata: { readonly next: string | null };
+  readonly data: readonly unknown[];
+}
+
+/** `metadata` precedes the items, so the first match is the link of the page. */
+const NEXT_LINK = /"next":(null)?/;
+const MAX_THROTTLED_TRIES = 30;
+
+export function wantsCompleteList({ query }: Route, { req }: GatewayContext): boolean {
+  const isAbsent = (name: string) => req.query(name) === undefined;
+  return "page_token" in query && isAbsent("page_size") && isAbsent("page_token");
+}
+
+/**
+ * All pages reflect the offset of the first one. An error of the first page is thrown. A later one breaks the response off, which
+ * leaves invalid JSON, so that no client takes a part of the list for the whole.
+ */
+export async function completeList(
+  context: GatewayContext,
+  respond: PageResponder,
+): Promise<Response> {
+  let next: string | null = null;
+  let hasItems = false;
+  // A page is rewritten again if it has to wait for memory, so the result depends only on the arguments.
+  const respondWith = (pageToken: string | undefined, hadItems: boolean): Promise<Response> =>
+    respond(pageToken, (json) => {
+      next = null;
+      if (pageToken === undefined && NEXT_LINK.exec(json)?.[1] === "null") return json;
+      const { kind, data, ...rest } = JSON.parse(json) as Page;
+      next = rest.metadata.next;
+      hasItems = hadItems || data.length > 0;
+      const start = pageToken === undefined ? `{"kind":"${kind}","data":[` : "";
+      const comma = hadItems && data.length > 0 ? "," : "";
+      const end = next === null ? `],${JSON.stringify(rest).slice(1)}` : "";
+      return start + comma + JSON.stringify(data).slice(1, -1) + end;
+    });
+  const first = await respondWith(undefined, false);
+  if (next === null) return first;
+  const request = context.get("request");
+  if (request.asOf !== null) request.pinReadOffset();
+  async function* pieces(): AsyncGenerator<Uint8Array> {
+    yield* first.body ?? [];
+    while (next !== null) {
+      const pageToken = new URL(next).searchParams.get("page_token") ?? "";
+      const hadItems = hasItems;
+      yield* (await despiteThrottling(context, () => respondWith(pageToken, hadItems))).body ?? [];
+    }
+  }
+  return new Response(streamOf(pieces()), first);
+}
+
+/** Takes a piece only when the client has read the previous one. */
+function streamOf(pieces: AsyncGenerator<Uint8Array>): ReadableStream<Uint8Array> {
+  const source: UnderlyingSource<Uint8Array> = {
+    async pull(controller) {
+      const { done, value } = await pieces.next();
+      if (done) controller.close();
+      else controller.enqueue(value);
+    },
+    cancel: async () => void (await pieces.return(null)),
+  };
+  return new ReadableStream(source, { highWaterMark: 0 });
+}
+
+/** The status has been sent, so the gateway waits in place of the client. */
+async function despiteThrottling(
+  context: GatewayContext,
+  respond: () => Promise<Response>,
+): Promise<Response> {
+  for (let tries = 1; ; tries += 1) {
+    try {
+      return await respond();
+    } catch (error) {
+      const isThrottled = error instanceof HttpError && error.status === 429;
+      if (!isThrottled || tries === MAX_THROTTLED_TRIES) throw error;
+      await wait(context.get("quorumClient").timers, 1000);
+    }
+  }
+}
