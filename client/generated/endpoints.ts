@@ -27,6 +27,7 @@ export interface Responses {
   readRawLog: string;
   followLog: string;
   getImage: string;
+  watchMetadata: string;
   findLogBatch: types.KafkaLogBatch;
   getLogTimeline: types.KafkaLogTimeline;
   listHistory: types.KafkaHistory;
@@ -53,9 +54,12 @@ export interface Responses {
   unregisterBroker: types.KafkaBrokerUnregistration;
   getBroker: types.KafkaBroker;
   decommissionBroker: types.KafkaBrokerRemoval;
-  sendHeartbeat: types.KafkaBrokerHeartbeat;
   listBrokerPartitions: types.KafkaPartitionList;
   listBrokerReplicas: types.KafkaReplicaList;
+  sendHeartbeat: types.KafkaBrokerHeartbeat;
+  changeIsrs: types.KafkaIsrChangeResultList;
+  assignDirectories: types.KafkaDirectoryAssignmentResultList;
+  allocateProducerIds: types.KafkaProducerIdBlock;
   listAllTopicConfigs: types.KafkaTopicConfigList;
   alterConfigsOfTopics: null | types.TopicConfigFailures;
   listTopicConfigs: types.KafkaTopicConfigList;
@@ -201,6 +205,7 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
   readRawLog: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/log/raw" },
   followLog: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/log/feed" },
   getImage: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/image", takesOffset: true },
+  watchMetadata: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/watch" },
   findLogBatch: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/log/batch" },
   getLogTimeline: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/log/timeline" },
   listHistory: {
@@ -311,11 +316,6 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "DELETE",
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}",
   },
-  sendHeartbeat: {
-    method: "POST",
-    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/heartbeats",
-    takesKey: true,
-  },
   listBrokerPartitions: {
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/partitions",
@@ -327,6 +327,22 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/partition-replicas",
     takesOffset: true,
     maxPageSize: 1000,
+  },
+  sendHeartbeat: {
+    method: "POST",
+    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/heartbeats",
+  },
+  changeIsrs: {
+    method: "POST",
+    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/isr-changes",
+  },
+  assignDirectories: {
+    method: "POST",
+    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/directory-assignments",
+  },
+  allocateProducerIds: {
+    method: "POST",
+    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/producer-id-blocks",
   },
   listAllTopicConfigs: {
     method: "GET",

@@ -76,12 +76,24 @@ async function recordCluster(gateway: LiveGateway): Promise<void> {
     await send("createCluster", { body, headers: WITH_BOOTSTRAP_TOKEN })
   ).access_token;
   await send("transferLeadership", { body: { controller_id: (gateway.cluster.leader() % 3) + 1 } });
+  const registrations = [];
   for (const broker_id of [101, 102, 104]) {
     const listeners = [{ name: "PLAINTEXT", host: `broker-${broker_id}.example.com`, port: 9092 }];
-    const { broker_epoch } = await send("registerBroker", { body: { broker_id, listeners } });
+    const { broker_epoch, log_dirs } = await send("registerBroker", { body: { broker_id, listeners } });
+    registrations.push({ broker_epoch, directory_id: log_dirs[0] });
     const body = { broker_epoch, current_metadata_offset: broker_epoch };
     await send("sendHeartbeat", { params: { broker_id }, body });
   }
+  const [{ broker_epoch, directory_id } = {}] = registrations;
+  const payments = { topic_name: "payments", replicas_assignments: { 0: [101, 102] } };
+  const place = { topic_id: (await send("createTopic", { body: payments })).topic_id, partition_id: 0 };
+  const asBroker = (operationId: string, more = {}) =>
+    send(operationId, { params: { broker_id: 101 }, body: { broker_epoch, ...more } });
+  const isrChange = { leader_epoch: 0, partition_epoch: 0, isr: [{ broker_id: 101 }] };
+  await asBroker("changeIsrs", { partitions: [{ ...place, ...isrChange }] });
+  await asBroker("assignDirectories", { partitions: [{ ...place, directory_id }] });
+  await asBroker("allocateProducerIds");
+  await send("deleteTopic", { params: { topic_name: "payments" } });
   await send("startOperation", { body: { goal: "rebalance", validate_only: true } });
   await send("decommissionBrokers", { body: { broker_ids: [104] } });
   gateway.cluster.run(1000);

@@ -155,6 +155,7 @@ const DESCRIPTIONS: Readonly<Record<string, string | Readonly<Record<string, str
     "Whether the partition has too few other replicas, so that waiting does not help.",
   isr: "The brokers whose replicas are in sync with the leader, including the leader.",
   issue_timestamp_ms: "The time of the creation, in milliseconds since 1970.",
+  item: "The item as it was before its deletion.",
   iterations: "The number of iterations with which the password is salted.",
   jurisdiction:
     "The area in which Cloudflare runs and stores the controllers, if it is restricted.",
@@ -165,7 +166,6 @@ const DESCRIPTIONS: Readonly<Record<string, string | Readonly<Record<string, str
   last_offset: "The offset of the last record in the batch.",
   leader_epoch: {
     Partition: "Increases with each change of the partition's leader.",
-    Isr: "Increases with each change of the partition's leader.",
     "*": "The epoch of the quorum, which increases with each election.",
   },
   leader_id: {

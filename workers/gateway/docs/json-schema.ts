@@ -3,6 +3,7 @@
 import { type ConversionConfig, toJsonSchema, toJsonSchemaDefs } from "@valibot/to-json-schema";
 import type * as v from "valibot";
 import { ACCESS_TOKEN_SCHEMAS } from "../schemas/access-token-schemas.ts";
+import { BROKER_SCHEMAS } from "../schemas/broker-schemas.ts";
 import { CLUSTER_SCHEMAS } from "../schemas/cluster-schemas.ts";
 import { COMMON_SCHEMAS } from "../schemas/common-schemas.ts";
 import { CONFIG_SCHEMAS } from "../schemas/config-schemas.ts";
@@ -37,6 +38,7 @@ const COMPONENT = "#/components/schemas/";
 const DEFINITIONS: Record<string, v.GenericSchema> = {
   ...COMMON_SCHEMAS,
   ...CLUSTER_SCHEMAS,
+  ...BROKER_SCHEMAS,
   ...RESTART_SCHEMAS,
   ...TOPIC_SCHEMAS,
   ...OPERATION_SCHEMAS,
