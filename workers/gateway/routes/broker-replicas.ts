@@ -182,7 +182,11 @@ const assignDirectories = route({
       schema: BROKER_SCHEMAS.KafkaDirectoryAssignmentResultList,
     },
   },
-  errors: { ...STALE_EPOCH, 400: "The broker has not registered a directory.", 40002: "metadata.version is too low for directories." },
+  errors: {
+    ...STALE_EPOCH,
+    400: "The broker has not registered a directory.",
+    40002: "metadata.version is too low for directories.",
+  },
   noIdempotencyReason: "it is safe to repeat.",
   async handle(call) {
     const { body, quorumClient } = call;

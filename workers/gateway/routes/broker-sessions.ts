@@ -34,7 +34,10 @@ export const brokerEpoch = v.pipe(
   v.description("The broker_epoch from the registration of this process."),
 );
 
-export const STALE_EPOCH = { 40903: "The broker is not registered with this broker_epoch. Register it again, unless another process has taken its id." };
+export const STALE_EPOCH = {
+  40903:
+    "The broker is not registered with this broker_epoch. Register it again, unless another process has taken its id.",
+};
 
 /** The registration of a broker; null without one. Throws 403 unless the caller has the permission of brokers. */
 export async function registrationOf(quorumClient: QuorumClient, id: number) {
@@ -165,7 +168,12 @@ const register = route({
       headers: { Location: "The broker." },
     },
   },
-  errors: { 400: "A controller has this id.", 40002: "The broker does not support a finalized feature level, or a log directory is invalid.", 40904: "Another process with this broker id has a session. Repeat the request until that has ended." },
+  errors: {
+    400: "A controller has this id.",
+    40002: "The broker does not support a finalized feature level, or a log directory is invalid.",
+    40904:
+      "Another process with this broker id has a session. Repeat the request until that has ended.",
+  },
   permission: CLUSTER_ACTION,
   async handle(call) {
     const { body, clusterId, links } = call;

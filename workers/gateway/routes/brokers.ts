@@ -8,7 +8,13 @@ import { CLUSTER } from "../routing/cluster-path.ts";
 import { booleanText } from "../routing/input.ts";
 import { brokerId, consistencyQuery, pageOf, pageQuery } from "../routing/parameters.ts";
 import { brokerJson, partitionJson, replicaJson, type Step } from "../routing/presentation.ts";
-import { ALTER_CLUSTER, DESCRIBE_CLUSTER, type Route, route, UNKNOWN_BROKER } from "../routing/route.ts";
+import {
+  ALTER_CLUSTER,
+  DESCRIBE_CLUSTER,
+  type Route,
+  route,
+  UNKNOWN_BROKER,
+} from "../routing/route.ts";
 import type { Call } from "../routing/route-context.ts";
 import { CLUSTER_SCHEMAS } from "../schemas/cluster-schemas.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
