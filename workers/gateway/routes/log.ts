@@ -325,7 +325,7 @@ const watch = route({
       headers: { "X-Accel-Buffering": "no, for nginx." },
     },
   },
-  errors: { 400: `topics has an empty name, or more than ${MAX_WATCHED_TOPICS} names.` },
+  errors: { 400: `topics has an invalid name, or more than ${MAX_WATCHED_TOPICS} names.` },
   permission: READ_CLUSTER,
   async handle(call) {
     const { clusterId, quorumClient, query } = call;

@@ -22,7 +22,7 @@ interface Page {
 
 /** `metadata` precedes the items, so the first match is the link of the page. */
 const NEXT_LINK = /"next":(null)?/;
-const MAX_THROTTLED_TRIES = 30;
+const MAX_TRIES = 10;
 
 export function wantsCompleteList({ query }: Route, { req }: GatewayContext): boolean {
   const isAbsent = (name: string) => req.query(name) === undefined;
@@ -61,7 +61,7 @@ export async function completeList(
     while (next !== null) {
       const pageToken = new URL(next).searchParams.get("page_token") ?? "";
       const hadItems = hasItems;
-      yield* (await despiteThrottling(context, () => respondWith(pageToken, hadItems))).body ?? [];
+      yield* (await withRetries(context, () => respondWith(pageToken, hadItems))).body ?? [];
     }
   }
   return new Response(streamOf(pieces()), first);
@@ -80,8 +80,8 @@ function streamOf(pieces: AsyncGenerator<Uint8Array>): ReadableStream<Uint8Array
   return new ReadableStream(source, { highWaterMark: 0 });
 }
 
-/** The status has been sent, so the gateway waits in place of the client. */
-async function despiteThrottling(
+/** The status has been sent, so the gateway retries in place of the client. */
+async function withRetries(
   context: GatewayContext,
   respond: () => Promise<Response>,
 ): Promise<Response> {
@@ -89,8 +89,8 @@ async function despiteThrottling(
     try {
       return await respond();
     } catch (error) {
-      const isThrottled = error instanceof HttpError && error.status === 429;
-      if (!isThrottled || tries === MAX_THROTTLED_TRIES) throw error;
+      const isTemporary = error instanceof HttpError && [429, 503].includes(error.status);
+      if (!isTemporary || tries === MAX_TRIES) throw error;
       await wait(context.get("quorumClient").timers, 1000);
     }
   }

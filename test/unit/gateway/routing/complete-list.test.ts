@@ -1,5 +1,6 @@
 /** A client that asks for no page gets the complete list. */
 import { beforeAll, beforeEach, expect, test } from "vitest";
+import type { ApiReply } from "../../../../src/controller/call-table.ts";
 import { ROUTES } from "../../../../workers/gateway/route-table.ts";
 import { liveClient } from "../../client/live-client.ts";
 import { EXAMPLES } from "../every-operation.ts";
@@ -79,14 +80,17 @@ test("a page is read only when the client has taken the previous one, and reflec
   expect(JSON.parse(await reader.until(() => false)).data.at(-1).topic_name).toBe("z-deleted");
 });
 
-test("a list continues after the leader has failed, and after a throttled read", async () => {
+test("a list continues after the leader has failed, and after temporary errors", async () => {
   const reader = new StreamReader(
     await gateway.raw(`${gateway.clusterPath}/topics/orders/partitions`),
   );
   const leader = gateway.cluster.leader();
   gateway.kill(leader);
-  let refusals = 3;
-  gateway.intercept = (call) => (refusals-- > 0 ? { kind: "throttled", retryAfterMs: 1 } : call());
+  const refusals: ApiReply[] = [
+    { kind: "throttled", retryAfterMs: 1 },
+    { kind: "refused", error: "REQUEST_TIMED_OUT", message: "The controller is busy." },
+  ];
+  gateway.intercept = (call) => refusals.pop() ?? call();
   expect(JSON.parse(await reader.until(() => false)).data).toHaveLength(PARTITIONS);
   gateway.revive(leader);
   gateway.cluster.leader();
