@@ -143,7 +143,7 @@ function Details({ operation }: { operation: Operation }) {
       <p class="muted">Permission: {permissions.map(permissionText).join(" and ")}.</p>
       <Command text={curlAt(method, example.path, example.body)} />
       {operation["x-codeSamples"]?.map(({ source }) => (
-        <p key={source}>
+        <p key={source} class="command-label">
           With the TypeScript client: <code>{source}</code>
         </p>
       ))}
@@ -191,11 +191,27 @@ function Outcome({
   return (
     <details open={example !== undefined}>
       <summary>
-        <b>{status}</b> {text}
+        <b>{status}</b> <Lines text={text ?? ""} />
       </summary>
       <p class="note">{Object.keys(response.content ?? {})[0] ?? "No body"}</p>
-      {example && <pre class="example">{example}</pre>}
+      {example && (
+        <pre class="example">
+          <Lines text={example} />
+        </pre>
+      )}
       <Fields schema={schemaOf(response) ?? {}} />
     </details>
+  );
+}
+
+/** The console shows a line break inside a text as a control character. */
+function Lines({ text }: { text: string }) {
+  return (
+    <>
+      {text
+        .trimEnd()
+        .split("\n")
+        .flatMap((line, index) => (index === 0 ? [line] : [<br key={index} />, line]))}
+    </>
   );
 }
