@@ -292,7 +292,7 @@ test("the API reference lists every operation, and a copied example runs in a sh
   expect(await overflowing(page)).toEqual([]);
   await page.keyboard.type("/post create topic");
   await activate(page.locator("#createTopic > a"));
-  const example = JSON.parse(await page.locator(".example").innerText());
+  const example = JSON.parse((await page.locator(".example").textContent()) ?? "");
   expect(example).toMatchObject({ kind: "KafkaTopic" });
   await page.getByText("Error code 40002: The topic exists").waitFor();
   await activate(page.getByRole("button", { name: "Copy" }));
