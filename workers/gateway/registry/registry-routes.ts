@@ -197,7 +197,7 @@ const register = route({
   summary: "Create empty controllers, as the target of a restore or an import",
   body: fields(SETTINGS),
   errors: {
-    409: "The name is in use with other settings or by a deleted cluster, or the deployment has too many clusters.",
+    409: "The name is in use with other settings, or by a deleted cluster.",
   },
   handle: ({ context, params, body }) =>
     respond(context, params.cluster_name, { kind: "register", settings: settingsOf(body) }),

@@ -62,9 +62,17 @@ async function checkBody(response: Response, at: string, mediaType: string): Pro
       for (const line of lines) check(at, mediaType, JSON.parse(line), "x-oai-itemSchema");
       return;
     }
-    case "text/event-stream":
-      expect(await readSome(response, (text) => text.includes("data: "))).toContain("id: 0\n");
+    case "text/event-stream": {
+      const events = await readSome(
+        response,
+        (text) => /^id: /m.test(text) && text.endsWith("\n\n"),
+      );
+      // The feed begins with the first record. The watch has an id only at the end of its image.
+      expect(events).toMatch(/^id: 0\n|^id: \d.*\ndata: \{"type":"COMMIT"/m);
+      for (const [data] of events.matchAll(/(?<=^data: ).*/gm))
+        check(at, mediaType, JSON.parse(data), "x-oai-itemSchema");
       return;
+    }
     default:
       expect((await response.arrayBuffer()).byteLength).toBeGreaterThan(0);
   }

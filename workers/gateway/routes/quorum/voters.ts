@@ -118,7 +118,7 @@ const remove = route({
   responses: { 204: { description: "The new voters are committed.", schema: null } },
   errors: {
     404: "The controller is not a voter.",
-    40002: "The voters are fixed, kraft.version is 0, or this is the only voter.",
+    40002: "The voters are fixed, or kraft.version is 0.",
     40905:
       "No majority of the remaining voters responds, or another change is in progress. Repeat the request.",
   },
@@ -158,7 +158,6 @@ const transfer = route({
   },
   errors: {
     404: "The controller is not a voter.",
-    40002: "The quorum cannot hand over to this voter.",
     40905: "The voter has not caught up in time. Repeat the request.",
   },
   permission: ALTER_CLUSTER,
