@@ -22,7 +22,7 @@ export interface Schema {
 }
 
 type Content = Readonly<
-  Record<string, { readonly schema: Schema; readonly "x-oai-itemSchema"?: Schema }>
+  Record<string, { readonly schema: Schema; readonly "x-item-schema"?: Schema }>
 >;
 
 export interface Parameter {

@@ -1107,6 +1107,7 @@ export interface KafkaElectionResultList {
     readonly topic_name: string;
     /** The index of the partition in its topic. */
     readonly partition_id: number;
+    /** The Kafka name of the error. */
     readonly error: string | null;
     /** The error code that a request for this entry alone would get, if it has failed. */
     readonly error_code: number | null;
@@ -1821,9 +1822,9 @@ export interface MetadataChange {
    */
   readonly offset: number;
   /** The item before the change; null if it was added. */
-  readonly before: MetadataItem | null;
+  readonly before: NullableMetadataItem;
   /** The item after the change; null if it was removed. */
-  readonly after: MetadataItem | null;
+  readonly after: NullableMetadataItem;
 }
 
 export interface HistoryEntry {
@@ -2345,6 +2346,20 @@ export interface WatchEventCommit {
   readonly offset: number;
 }
 
+export type NullableMetadataItem =
+  | MetadataItemFeature
+  | MetadataItemController
+  | MetadataItemBroker
+  | MetadataItemTopic
+  | MetadataItemPartition
+  | MetadataItemConfig
+  | MetadataItemClientQuota
+  | MetadataItemScramCredential
+  | MetadataItemDelegationToken
+  | MetadataItemAcl
+  | MetadataItemProducerIds
+  | null;
+
 /**
  * The request body of createCluster ("Create a cluster"). Takes the token of the deployment.
  * The response has the base URL of the cluster and its first access token. Repeat an
@@ -2357,7 +2372,7 @@ export interface CreateClusterRequest {
   /** The number of controllers. */
   readonly size?: 1 | 3 | 5 | undefined;
   /** The node ids of the controllers. */
-  readonly controller_ids?: readonly number[] | undefined;
+  readonly controller_ids?: readonly number[] | null | undefined;
   /** Cloudflare's location hints for the controllers. */
   readonly regions?:
     | readonly (
@@ -2373,11 +2388,12 @@ export interface CreateClusterRequest {
         | "afr"
         | "me"
       )[]
+    | null
     | undefined;
   /** The area in which Cloudflare runs and stores the controllers, if it is restricted. */
   readonly jurisdiction?: "eu" | "us" | "fedramp" | undefined;
   /** The controller properties of the cluster, by name. */
-  readonly properties?: { readonly [name: string]: string } | undefined;
+  readonly properties?: { readonly [name: string]: string } | null | undefined;
   /** The cluster is deleted after this time. */
   readonly expires_in_seconds?: number | undefined;
   /** The id of the new cluster: any text. Default: a random UUID. */
@@ -2405,6 +2421,7 @@ export interface CreateClusterRequest {
         /** The TCP port. */
         readonly port: number;
       }[]
+    | null
     | undefined;
 }
 
@@ -2428,6 +2445,7 @@ export interface AddVoterRequest {
         /** The TCP port. */
         readonly port: number;
       }[]
+    | null
     | undefined;
   /** On Cloudflare: the location hint of the new object. */
   readonly region?:
@@ -2543,7 +2561,7 @@ export interface RegisterBrokerRequest {
    * Default: the directories that this broker id already has, so the broker keeps its
    * replicas.
    */
-  readonly log_dirs?: readonly string[] | undefined;
+  readonly log_dirs?: readonly string[] | null | undefined;
   /**
    * Reports a clean shutdown (KIP-966): the epoch of the previous process, only if that
    * process has flushed all its data.
@@ -2559,6 +2577,7 @@ export interface RegisterBrokerRequest {
         /** The highest supported level. */
         readonly max_version: number;
       }[]
+    | null
     | undefined;
 }
 
@@ -2582,9 +2601,9 @@ export interface SendHeartbeatRequest {
   /** Asks for a controlled shutdown. Repeat it until should_shut_down is true. Default: false. */
   readonly want_shut_down?: boolean | undefined;
   /** The registered directories that have failed (KIP-858). Their replicas go offline. */
-  readonly offline_log_dirs?: readonly string[] | undefined;
+  readonly offline_log_dirs?: readonly string[] | null | undefined;
   /** The directories that get no new replicas (KIP-1066). Default: unchanged. */
-  readonly cordoned_log_dirs?: readonly string[] | undefined;
+  readonly cordoned_log_dirs?: readonly string[] | null | undefined;
 }
 
 /**
@@ -2796,7 +2815,7 @@ export interface StartOperationRequest {
   /** What the moves achieve. */
   readonly goal: "decommission" | "rebalance" | "replication-factor" | "assignments";
   /** The brokers to decommission. */
-  readonly broker_ids?: readonly number[] | undefined;
+  readonly broker_ids?: readonly number[] | null | undefined;
   /** The name of the topic. */
   readonly topic_name?: string | undefined;
   /** For the goal replication-factor: the new number of replicas of each partition. */
@@ -2811,6 +2830,7 @@ export interface StartOperationRequest {
         /** The brokers of the new replicas. The first one is the preferred leader. */
         readonly replicas: readonly number[];
       }[]
+    | null
     | undefined;
   /**
    * The replication throttle of each broker; 0 for none. An operation starts with 50 MiB/s by
@@ -3074,7 +3094,7 @@ export interface RegisterClusterRequest {
   /** The number of controllers. */
   readonly size?: 1 | 3 | 5 | undefined;
   /** The node ids of the controllers. */
-  readonly controller_ids?: readonly number[] | undefined;
+  readonly controller_ids?: readonly number[] | null | undefined;
   /** Cloudflare's location hints for the controllers. */
   readonly regions?:
     | readonly (
@@ -3090,11 +3110,12 @@ export interface RegisterClusterRequest {
         | "afr"
         | "me"
       )[]
+    | null
     | undefined;
   /** The area in which Cloudflare runs and stores the controllers, if it is restricted. */
   readonly jurisdiction?: "eu" | "us" | "fedramp" | undefined;
   /** The controller properties of the cluster, by name. */
-  readonly properties?: { readonly [name: string]: string } | undefined;
+  readonly properties?: { readonly [name: string]: string } | null | undefined;
   /** The cluster is deleted after this time. */
   readonly expires_in_seconds?: number | undefined;
 }
@@ -3105,6 +3126,7 @@ export interface RegisterClusterRequest {
  */
 export interface UpdateClusterRequest {
   /** The controller properties of the cluster, by name. */
-  readonly properties?: { readonly [name: string]: string } | undefined;
+  readonly properties?: { readonly [name: string]: string } | null | undefined;
+  /** The cluster is deleted after this time. */
   readonly expires_in_seconds?: number | null | undefined;
 }

@@ -24,7 +24,7 @@ interface Body {
 interface Media {
   readonly schema: Schema;
   /** The schema of each line or event of a stream. */
-  readonly "x-oai-itemSchema"?: Schema;
+  readonly "x-item-schema"?: Schema;
   readonly example?: unknown;
 }
 
@@ -87,7 +87,7 @@ export function operationsOf({ paths }: Reference): Operation[] {
 
 export function schemaOf(body: Body | undefined): Schema | undefined {
   const [media] = Object.values(body?.content ?? {});
-  return media?.["x-oai-itemSchema"] ?? media?.schema;
+  return media?.["x-item-schema"] ?? media?.schema;
 }
 
 /** The example of a response as text; undefined without one. */

@@ -71,7 +71,7 @@ function operationBlocks(operation: Operation, callers: readonly string[]): stri
     .filter(([status]) => Number(status) < 400)
     .map(([status, { description, content = {} }]) => {
       const types = Object.entries(content).map(([mediaType, media]) => {
-        const schema = media["x-oai-itemSchema"] ?? media.schema;
+        const schema = media["x-item-schema"] ?? media.schema;
         return [
           mediaType !== "application/json" && `\`${mediaType}\``,
           schema.$ref && typeText(schema),

@@ -144,7 +144,7 @@ test("a generated Java client runs a broker, calls every read, and downloads a b
     "shrunk: leader 101, ISR [101]",
     "expanded: leader 101, ISR [101, 102]",
     "producer ids: 1000",
-    "shutdown waits for: [101, 102]",
+    "shutdown waits for: [102]",
     "may stop: true",
     "stopped: leader 102, ISR [102]",
     "fenced: false",
@@ -156,7 +156,7 @@ test("a generated Java client runs a broker, calls every read, and downloads a b
   const { broker_epoch } = (await client.brokers.register({ broker_id: 103, listeners })).value;
   await client.brokers.heartbeat(103, { broker_epoch, current_metadata_offset: broker_epoch });
   const onOneBroker = Array.from({ length: WIDE_PARTITIONS }, (_, index) => [index, [101]]);
-  await client.topics.create({
+  const wide = await client.topics.create({
     topic_name: "wide",
     replicas_assignments: Object.fromEntries(onOneBroker),
   });
@@ -180,7 +180,7 @@ test("a generated Java client runs a broker, calls every read, and downloads a b
     cluster_name: "default",
     token_id: caller.token_id,
     snapshot_name: (await client.snapshots.create()).value.name,
-    from: broker_epoch,
+    from: wide.offset,
     to: offset,
   };
 
@@ -190,7 +190,7 @@ test("a generated Java client runs a broker, calls every read, and downloads a b
     const { params, query: { page_size: _, ...query } = {} } =
       EXAMPLES.find((one) => one.operationId === operationId) ?? {};
     const named = Object.entries({ ...params, ...query, ...known });
-    const itemSchema = Object.values(responses[200]?.content ?? {})[0]?.["x-oai-itemSchema"];
+    const itemSchema = Object.values(responses[200]?.content ?? {})[0]?.["x-item-schema"];
     const isRestore = operationId === "getRestore";
     return {
       operationId,

@@ -104,12 +104,15 @@ export class SchemaComponents {
     if (schema.type === "number") schema.format = "double";
     if (schema.type === "integer") schema.format = isInt32(schema, path) ? "int32" : "int64";
     if (schema.oneOf !== undefined) this.#nameAlternatives(schema, path);
+    if (schema.anyOf !== undefined) this.#mergeNullIntoUnion(schema);
     for (const inner of [schema.items, schema.additionalProperties, ...(schema.anyOf ?? [])])
       if (typeof inner === "object") this.#complete(inner, path);
     for (const [name, field] of Object.entries(schema.properties ?? {})) {
-      const description = field.description ?? field.anyOf?.[0]?.description;
-      const named = this.#resolved(field).description;
-      if (description === undefined && named === undefined)
+      const [value = {}] = field.anyOf ?? [];
+      // Readers expect the description of a nullable field beside its alternatives.
+      if (value.description !== undefined) field.description ??= value.description;
+      delete value.description;
+      if ((field.description ?? this.#resolved(field).description) === undefined)
         Object.assign(field, describeField([...path, name]));
       this.#complete(field, [...path, name]);
     }
@@ -134,6 +137,18 @@ export class SchemaComponents {
     }
     union.oneOf = Object.values(mapping).map(($ref) => ({ $ref }));
     union.discriminator = { propertyName, mapping };
+  }
+
+  /** A generated client refuses null in place of a union unless the union itself allows it. */
+  #mergeNullIntoUnion(schema: JsonSchema): void {
+    const [{ $ref } = {}, ...others] = schema.anyOf ?? [];
+    const name = $ref?.slice(COMPONENT.length) ?? "";
+    const union = this.schemas[name];
+    if (union?.oneOf === undefined) return;
+    this.#nameAlternatives(union, [name]);
+    this.schemas[`Nullable${name}`] = { ...union, oneOf: [...union.oneOf, ...others] };
+    schema.$ref = `${COMPONENT}Nullable${name}`;
+    delete schema.anyOf;
   }
 
   #resolved(schema: JsonSchema): JsonSchema {

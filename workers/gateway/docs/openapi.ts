@@ -62,11 +62,11 @@ function headersOf(own: RouteResponse["headers"] = {}): JsonObject {
 
 /**
  * A generated client would decode a string as text, and take the first item of a stream for the whole body. So both are declared
- * as binary, and the schema of the items is in the extension that stands for `itemSchema` of OpenAPI 3.2.
+ * as binary, and the schema of the items is in an extension, because only OpenAPI 3.2 has a field for it.
  */
 function mediaOf(mediaType: string, schema: JsonSchema): JsonObject {
   if (mediaType === JSON_TYPE || mediaType === "text/plain") return { schema };
-  const items = schema.type === "string" ? {} : { "x-oai-itemSchema": schema };
+  const items = schema.type === "string" ? {} : { "x-item-schema": schema };
   return { schema: { type: "string", format: "binary" }, ...items };
 }
 

@@ -61,10 +61,27 @@ export const uuid = v.pipe(
 export function fields<const E extends v.ObjectEntries>(
   entries: E,
 ): v.StrictObjectSchema<E, v.ErrorMessage<v.StrictObjectIssue>> {
-  return v.strictObject(entries, (issue) => {
+  const lenient = Object.entries(entries).map(([name, field]) => [name, withNullAsAbsent(field)]);
+  return v.strictObject(Object.fromEntries(lenient) as E, (issue) => {
     if (issue.expected === "never") return `is unknown. ${allowed(entries)}`.slice(0, -1);
     return issue.received === "undefined" ? "is required" : "must be an object";
   });
+}
+
+/**
+ * Allows null for an optional list or dictionary without a default. Otherwise a generated Java client sends an empty one when its
+ * caller sets none, and that has another meaning: an empty cordoned_log_dirs uncordons all directories.
+ */
+function withNullAsAbsent(field: v.ObjectEntries[string]): v.ObjectEntries[string] {
+  if (field.type !== "optional" || v.getDefault(field) !== undefined) return field;
+  const { wrapped } = field as v.OptionalSchema<v.GenericSchema, undefined>;
+  if (wrapped.type !== "array" && wrapped.type !== "custom") return field;
+  return v.optional(
+    v.pipe(
+      v.nullable(wrapped),
+      v.transform((given) => given ?? undefined),
+    ),
+  );
 }
 
 /** An object whose keys are data. `shape` is the JSON schema of its values. */

@@ -37,7 +37,7 @@ const PARTS = [
     ),
     ...[requestBody, ...Object.values(responses)]
       .flatMap((body) => Object.values(body?.content ?? {}))
-      .flatMap((media) => partsOf(operationId, media["x-oai-itemSchema"] ?? media.schema)),
+      .flatMap((media) => partsOf(operationId, media["x-item-schema"] ?? media.schema)),
   ]),
 ];
 const pathsWhere = (matches: (part: Part) => boolean) =>
@@ -79,12 +79,26 @@ test("alternatives exclude each other, by their type or by a discriminator", () 
   expect(unions.map(({ path }) => path)).toContain("ImageLine");
   for (const { path, schema } of unions) {
     const { propertyName, mapping } = Reflect.get(schema, "discriminator");
-    const tags = schema.oneOf!.map((one) => [
-      resolved(one).properties![propertyName]!.const,
-      one.$ref,
-    ]);
+    const tags = schema
+      .oneOf!.filter(({ type }) => type !== "null")
+      .map((one) => [resolved(one).properties![propertyName]!.const, one.$ref]);
     expect(tags, path).toEqual(Object.entries(mapping));
   }
+});
+
+test("an optional list or map in a request has a default or allows null, so that a generated client sends no empty one", () => {
+  const bodies = operations.flatMap(({ operationId, requestBody }) =>
+    Object.values(requestBody?.content ?? {}).flatMap(({ schema }) => partsOf(operationId, schema)),
+  );
+  const optional = bodies.flatMap(({ path, schema: { properties = {}, required = [] } }) =>
+    Object.entries(properties)
+      .filter(([name, field]) => !required.includes(name) && field.default === undefined)
+      .filter(
+        ([, field]) => field.type === "array" || typeof field.additionalProperties === "object",
+      )
+      .map(([name]) => `${path}.${name}`),
+  );
+  expect(optional).toEqual([]);
 });
 
 test("each body that is neither JSON nor plain text is binary", () => {
@@ -136,7 +150,7 @@ test.each(operations.filter(({ responses }) => Object.keys(responses)[0]?.starts
       if (mediaType === "application/octet-stream") continue;
       expect(Reflect.get(media, "example")).toEqual(response ?? "an example");
       expect(response).not.toMatchObject({ data: [] });
-      const itemSchema = media["x-oai-itemSchema"];
+      const itemSchema = media["x-item-schema"];
       const items = itemSchema
         ? String(response)
             .match(/\{.*/g)!

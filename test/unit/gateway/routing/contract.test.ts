@@ -59,7 +59,7 @@ async function checkBody(response: Response, at: string, mediaType: string): Pro
       return;
     case "application/x-ndjson": {
       const lines = (await response.text()).trimEnd().split("\n");
-      for (const line of lines) check(at, mediaType, JSON.parse(line), "x-oai-itemSchema");
+      for (const line of lines) check(at, mediaType, JSON.parse(line), "x-item-schema");
       return;
     }
     case "text/event-stream": {
@@ -70,7 +70,7 @@ async function checkBody(response: Response, at: string, mediaType: string): Pro
       // The feed begins with the first record. The watch has an id only at the end of its image.
       expect(events).toMatch(/^id: 0\n|^id: \d.*\ndata: \{"type":"COMMIT"/m);
       for (const [data] of events.matchAll(/(?<=^data: ).*/gm))
-        check(at, mediaType, JSON.parse(data), "x-oai-itemSchema");
+        check(at, mediaType, JSON.parse(data), "x-item-schema");
       return;
     }
     default:

@@ -117,7 +117,7 @@ const remove = route({
   query: { directory_id: directoryId("Removes the voter only if it has this directory id.") },
   responses: { 204: { description: "The new voters are committed.", schema: null } },
   errors: {
-    404: "The controller is not a voter.",
+    404: "The controller is not a voter, or it is the only one.",
     40002: "The voters are fixed, or kraft.version is 0.",
     40905:
       "No majority of the remaining voters responds, or another change is in progress. Repeat the request.",
