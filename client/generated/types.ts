@@ -754,6 +754,8 @@ export interface KafkaReplicaCounts {
     readonly preferred_leaders: number;
     /** The number of the broker's replicas that are not in their ISR. */
     readonly out_of_sync_replicas: number;
+    /** Those of out_of_sync_replicas that a reassignment is adding. */
+    readonly copying_replicas: number;
   }[];
   /** The partitions whose replicas could be spread more evenly over the racks. */
   readonly rack_violations: number;

@@ -99,10 +99,7 @@ export class SchemaComponents {
 
   /** Adds types, widths and descriptions in place. `path` has the name of the outermost schema, and the fields that lead here. */
   #complete(schema: JsonSchema, path: readonly string[]): void {
-    const values = schema.enum ?? (schema.const === undefined ? [] : [schema.const]);
-    if (values.length > 0) schema.type = Number.isInteger(values[0]) ? "integer" : typeof values[0];
-    if (schema.type === "number") schema.format = "double";
-    if (schema.type === "integer") schema.format = isInt32(schema, path) ? "int32" : "int64";
+    addTypeAndWidth(schema, path);
     if (schema.oneOf !== undefined) this.#nameAlternatives(schema, path);
     if (schema.anyOf !== undefined) this.#mergeNullIntoUnion(schema);
     for (const inner of [schema.items, schema.additionalProperties, ...(schema.anyOf ?? [])])
@@ -154,6 +151,13 @@ export class SchemaComponents {
   #resolved(schema: JsonSchema): JsonSchema {
     return this.schemas[schema.$ref?.slice(COMPONENT.length) ?? ""] ?? schema;
   }
+}
+
+function addTypeAndWidth(schema: JsonSchema, path: readonly string[]): void {
+  const values = schema.enum ?? (schema.const === undefined ? [] : [schema.const]);
+  if (values.length > 0) schema.type = Number.isInteger(values[0]) ? "integer" : typeof values[0];
+  if (schema.type === "number") schema.format = "double";
+  if (schema.type === "integer") schema.format = isInt32(schema, path) ? "int32" : "int64";
 }
 
 /** An integer without a known limit has 64 bits, so a new field cannot overflow in a client. */
