@@ -163,11 +163,13 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/quorum/elections",
     takesOffset: true,
+    maxPageSize: 100,
   },
   listQuorumVoterSets: {
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/quorum/voter-sets",
     takesOffset: true,
+    maxPageSize: 100,
   },
   listControllers: {
     method: "GET",
@@ -210,8 +212,9 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/history",
     takesOffset: true,
+    maxPageSize: 100,
   },
-  getDiff: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/diff" },
+  getDiff: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/diff", maxPageSize: 4000 },
   getCounts: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/counts", takesOffset: true },
   getReplicaCounts: {
     method: "GET",
@@ -222,6 +225,7 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/partitions",
     takesOffset: true,
+    maxPageSize: 1000,
   },
   checkStop: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/stop-check" },
   enableMaintenance: {
@@ -261,6 +265,7 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/brokers/-/configs",
     takesOffset: true,
+    maxPageSize: 100,
   },
   listBrokerConfigs: {
     method: "GET",
@@ -315,11 +320,13 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/partitions",
     takesOffset: true,
+    maxPageSize: 1000,
   },
   listBrokerReplicas: {
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/partition-replicas",
     takesOffset: true,
+    maxPageSize: 1000,
   },
   sendHeartbeat: {
     method: "POST",
@@ -341,6 +348,7 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/topics/-/configs",
     takesOffset: true,
+    maxPageSize: 100,
   },
   alterConfigsOfTopics: {
     method: "POST",
@@ -376,6 +384,7 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/groups",
     takesOffset: true,
+    maxPageSize: 1000,
   },
   listGroupConfigs: {
     method: "GET",
@@ -406,6 +415,7 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/client-metrics",
     takesOffset: true,
+    maxPageSize: 1000,
   },
   listClientMetricsConfigs: {
     method: "GET",
@@ -436,11 +446,13 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/topics/-/partitions/-/reassignment",
     takesOffset: true,
+    maxPageSize: 1000,
   },
   listTopicReassignments: {
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/topics/{topic_name}/partitions/-/reassignment",
     takesOffset: true,
+    maxPageSize: 1000,
   },
   alterReassignments: {
     method: "POST",
@@ -462,7 +474,12 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     path: "/kafka/v3/clusters/{cluster_id}/topics/{topic_name}/partitions/{partition_id}/reassignment",
     takesKey: true,
   },
-  listTopics: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/topics", takesOffset: true },
+  listTopics: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/topics",
+    takesOffset: true,
+    maxPageSize: 1000,
+  },
   createTopic: { method: "POST", path: "/kafka/v3/clusters/{cluster_id}/topics", takesKey: true },
   getTopic: {
     method: "GET",
@@ -483,6 +500,7 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/topics/{topic_name}/partitions",
     takesOffset: true,
+    maxPageSize: 1000,
   },
   getPartition: {
     method: "GET",
@@ -508,6 +526,7 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/reassignment-plan",
     takesOffset: true,
+    maxPageSize: 5000,
   },
   listOperations: {
     method: "GET",
@@ -537,7 +556,11 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/tasks/remove-broker",
     takesOffset: true,
   },
-  listAccessTokens: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/access-tokens" },
+  listAccessTokens: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/access-tokens",
+    maxPageSize: 1000,
+  },
   createAccessToken: { method: "POST", path: "/kafka/v3/clusters/{cluster_id}/access-tokens" },
   getAccessToken: {
     method: "GET",
@@ -552,7 +575,12 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     path: "/kafka/v3/clusters/{cluster_id}/access-tokens/{token_id}/rotation",
   },
   getCaller: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/caller" },
-  searchAcls: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/acls", takesOffset: true },
+  searchAcls: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/acls",
+    takesOffset: true,
+    maxPageSize: 1000,
+  },
   createAcl: { method: "POST", path: "/kafka/v3/clusters/{cluster_id}/acls", takesKey: true },
   deleteAcls: { method: "DELETE", path: "/kafka/v3/clusters/{cluster_id}/acls", takesKey: true },
   createAcls: {
@@ -564,6 +592,7 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/scram-users",
     takesOffset: true,
+    maxPageSize: 1000,
   },
   getScramUser: {
     method: "GET",
@@ -589,6 +618,7 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/client-quotas",
     takesOffset: true,
+    maxPageSize: 1000,
   },
   alterClientQuotas: {
     method: "POST",
@@ -627,7 +657,7 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
   isAlive: { method: "GET", path: "/livez" },
   isReady: { method: "GET", path: "/readyz" },
   getMetrics: { method: "GET", path: "/metrics" },
-  listRegisteredClusters: { method: "GET", path: "/registry/clusters" },
+  listRegisteredClusters: { method: "GET", path: "/registry/clusters", maxPageSize: 1000 },
   getRegisteredCluster: { method: "GET", path: "/registry/clusters/{cluster_name}" },
   registerCluster: { method: "PUT", path: "/registry/clusters/{cluster_name}" },
   updateCluster: { method: "PATCH", path: "/registry/clusters/{cluster_name}" },

@@ -157,7 +157,7 @@ async function fetchInto(libs: string, version: string): Promise<void> {
   }
 }
 
-function pomOf(artifacts: readonly string[]): string {
+export function pomOf(artifacts: readonly string[]): string {
   const dependencies = artifacts.map((artifact) => {
     const [group, name, version] = artifact.split(":");
     return `<dependency><groupId>${group}</groupId><artifactId>${name}</artifactId><version>${version}</version></dependency>`;

@@ -13,14 +13,14 @@ import { areDistinct, fields, int32, integer, listOf, offset, uuid } from "../ro
 import { brokerId } from "../routing/parameters.ts";
 import { CLUSTER_ACTION, type Route, route } from "../routing/route.ts";
 import { BROKER_SCHEMAS } from "../schemas/broker-schemas.ts";
-import { brokerEpoch, registrationOf, requireAccepted } from "./broker-sessions.ts";
+import { brokerEpoch, registrationOf, requireAccepted, STALE_EPOCH } from "./broker-sessions.ts";
 import { BROKER } from "./brokers.ts";
 
 const OF_BROKER = {
   method: "POST",
   tag: "Brokers",
   params: { broker_id: brokerId },
-  errors: [409],
+  errors: STALE_EPOCH,
   permission: CLUSTER_ACTION,
 } as const;
 
@@ -119,6 +119,7 @@ const changeIsrs = route({
       schema: BROKER_SCHEMAS.KafkaIsrChangeResultList,
     },
   },
+  errors: { ...STALE_EPOCH, 400: "An ISR lacks the leader." },
   noIdempotencyReason: "the epochs make it safe to repeat.",
   async handle(call) {
     const { body, quorumClient } = call;
@@ -180,6 +181,11 @@ const assignDirectories = route({
       description: "The result for each partition, in the order of the request.",
       schema: BROKER_SCHEMAS.KafkaDirectoryAssignmentResultList,
     },
+  },
+  errors: {
+    ...STALE_EPOCH,
+    400: "The broker has not registered a directory.",
+    40002: "metadata.version is too low for directories.",
   },
   noIdempotencyReason: "it is safe to repeat.",
   async handle(call) {

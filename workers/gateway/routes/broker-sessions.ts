@@ -34,6 +34,11 @@ export const brokerEpoch = v.pipe(
   v.description("The broker_epoch from the registration of this process."),
 );
 
+export const STALE_EPOCH = {
+  40903:
+    "The broker is not registered with this broker_epoch. Register it again, unless another process has taken its id.",
+};
+
 /** The registration of a broker; null without one. Throws 403 unless the caller has the permission of brokers. */
 export async function registrationOf(quorumClient: QuorumClient, id: number) {
   return (await quorumClient.read({ what: "broker-session", brokerId: id, metadataOffset: -1 }))
@@ -163,7 +168,12 @@ const register = route({
       headers: { Location: "The broker." },
     },
   },
-  errors: [409],
+  errors: {
+    400: "A controller has this id.",
+    40002: "The broker does not support a finalized feature level, or a log directory is invalid.",
+    40904:
+      "Another process with this broker id has a session. Repeat the request until that has ended.",
+  },
   permission: CLUSTER_ACTION,
   async handle(call) {
     const { body, clusterId, links } = call;
@@ -272,7 +282,7 @@ const heartbeat = route({
   responses: {
     200: { description: "The state of the broker.", schema: BROKER_SCHEMAS.KafkaBrokerHeartbeat },
   },
-  errors: [409],
+  errors: STALE_EPOCH,
   permission: CLUSTER_ACTION,
   noIdempotencyReason: "a heartbeat is safe to repeat.",
   async handle(call) {

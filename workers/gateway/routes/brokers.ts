@@ -8,7 +8,13 @@ import { CLUSTER } from "../routing/cluster-path.ts";
 import { booleanText } from "../routing/input.ts";
 import { brokerId, consistencyQuery, pageOf, pageQuery } from "../routing/parameters.ts";
 import { brokerJson, partitionJson, replicaJson, type Step } from "../routing/presentation.ts";
-import { ALTER_CLUSTER, DESCRIBE_CLUSTER, type Route, route } from "../routing/route.ts";
+import {
+  ALTER_CLUSTER,
+  DESCRIBE_CLUSTER,
+  type Route,
+  route,
+  UNKNOWN_BROKER,
+} from "../routing/route.ts";
 import type { Call } from "../routing/route-context.ts";
 import { CLUSTER_SCHEMAS } from "../schemas/cluster-schemas.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
@@ -76,6 +82,7 @@ const get = route({
   params: { broker_id: brokerId },
   query: brokerQuery,
   responses: { 200: { description: "The broker.", schema: CLUSTER_SCHEMAS.KafkaBroker } },
+  errors: UNKNOWN_BROKER,
   permission: DESCRIBE_CLUSTER,
   async handle(call) {
     const id = call.params.broker_id;
@@ -115,6 +122,7 @@ const listPartitions = route({
       schema: TOPIC_SCHEMAS.KafkaPartitionList,
     },
   },
+  errors: UNKNOWN_BROKER,
   permission: { operation: "DESCRIBE", resourceType: "TOPIC", resource: "each" },
   async handle(call) {
     const id = call.params.broker_id;
@@ -142,6 +150,7 @@ const listReplicas = route({
       schema: TOPIC_SCHEMAS.KafkaReplicaList,
     },
   },
+  errors: UNKNOWN_BROKER,
   permission: { operation: "DESCRIBE", resourceType: "TOPIC", resource: "each" },
   async handle(call) {
     const id = call.params.broker_id;
@@ -167,6 +176,7 @@ const unregister = route({
   responses: {
     202: { description: "Unregistered.", schema: CLUSTER_SCHEMAS.KafkaBrokerUnregistration },
   },
+  errors: UNKNOWN_BROKER,
   permission: ALTER_CLUSTER,
   async handle(call) {
     const request = { brokerId: call.params.broker_id };

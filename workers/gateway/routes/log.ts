@@ -119,6 +119,7 @@ const read = route({
   responses: {
     200: { description: "Records, decoded.", schema: LOG_SCHEMAS.KafkaMetadataRecordList },
   },
+  errors: { 400: "The offset is beyond the end of the log, or no longer in it." },
   permission: READ_CLUSTER,
   async handle(call) {
     const { query } = call;
@@ -164,6 +165,7 @@ const readRaw = route({
       headers: { "Quorate-Next-Offset": "The offset at which to continue." },
     },
   },
+  errors: { 400: "The offset is beyond the end of the log, or no longer in it." },
   permission: CLUSTER_ACTION,
   async handle(call) {
     const reply = await call.quorumClient.log({
@@ -221,12 +223,14 @@ const feed = route({
   },
   responses: {
     200: {
-      description: "Events.",
-      schema: v.string(),
+      description:
+        "The data of each event is one record. Lines that begin with a colon keep the connection open.",
+      schema: LOG_SCHEMAS.LogRecord,
       mediaType: "text/event-stream",
       headers: { "X-Accel-Buffering": "no, for nginx." },
     },
   },
+  errors: { 400: "The offset is beyond the end of the log, or no longer in it." },
   permission: READ_CLUSTER,
   async handle(call) {
     const options = filterOf(call.query);
@@ -321,6 +325,7 @@ const watch = route({
       headers: { "X-Accel-Buffering": "no, for nginx." },
     },
   },
+  errors: { 400: `topics has an invalid name, or more than ${MAX_WATCHED_TOPICS} names.` },
   permission: READ_CLUSTER,
   async handle(call) {
     const { clusterId, quorumClient, query } = call;

@@ -9,7 +9,7 @@ import { readSome, requestOf, routeOf } from "../operation.ts";
 let gateway: LiveGateway;
 // biome-ignore lint/suspicious/noExplicitAny: a document that is walked by its own rules.
 let document: any;
-const ajv = new Ajv2020({ strict: false, allErrors: true });
+const ajv = new Ajv2020({ strict: false, validateFormats: false, allErrors: true });
 
 beforeAll(async () => {
   const options = { metadataVersion: 33, properties: WITH_AUTHORIZER };
@@ -43,9 +43,9 @@ function describedResponse(
   return { at: found.$ref, response: document.components.responses[status] };
 }
 
-function check(at: string, mediaType: string, value: unknown): void {
+function check(at: string, mediaType: string, value: unknown, field = "schema"): void {
   const escaped = mediaType.replaceAll("/", "~1");
-  const pointer = encodeURI(`${at}/content/${escaped}/schema`);
+  const pointer = encodeURI(`${at}/content/${escaped}/${field}`);
   const validate = ajv.getSchema(`api${pointer}`);
   if (validate === undefined) throw new Error(`there is no schema at ${pointer}`);
   validate(value);
@@ -59,15 +59,20 @@ async function checkBody(response: Response, at: string, mediaType: string): Pro
       return;
     case "application/x-ndjson": {
       const lines = (await response.text()).trimEnd().split("\n");
-      for (const line of lines) check(at, mediaType, JSON.parse(line));
+      for (const line of lines) check(at, mediaType, JSON.parse(line), "x-item-schema");
       return;
     }
-    case "text/event-stream":
-      // The feed begins with the first record. The watch has an id only at the end of its image.
-      expect(await readSome(response, (text) => text.includes("data: "))).toMatch(
-        /^id: 0\n|^id: \d.*\ndata: \{"type":"COMMIT"/m,
+    case "text/event-stream": {
+      const events = await readSome(
+        response,
+        (text) => /^id: /m.test(text) && text.endsWith("\n\n"),
       );
+      // The feed begins with the first record. The watch has an id only at the end of its image.
+      expect(events).toMatch(/^id: 0\n|^id: \d.*\ndata: \{"type":"COMMIT"/m);
+      for (const [data] of events.matchAll(/(?<=^data: ).*/gm))
+        check(at, mediaType, JSON.parse(data), "x-item-schema");
       return;
+    }
     default:
       expect((await response.arrayBuffer()).byteLength).toBeGreaterThan(0);
   }
