@@ -86,6 +86,8 @@ export class Partition {
     const { isLeader, leaderEpoch, topicId } = this.replica;
     if (!isLeader || request.leaderEpoch !== leaderEpoch || request.topicId !== topicId)
       throw new Error("This broker does not lead the partition in that epoch.");
+    if (request.brokerEpoch < (this.#session.cache.broker(brokerId)?.broker_epoch ?? -1))
+      throw new Error(`Another process has registered as broker ${brokerId}.`);
     const { messages, endOffset } = this.log;
     if (offset > 0 && messages[offset - 1]?.epoch !== lastEpoch) {
       // The follower has messages of an earlier leader that this leader lacks. None of them was acknowledged.
