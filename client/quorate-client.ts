@@ -16,6 +16,7 @@ import { QuorumArea } from "./areas/quorum.ts";
 import { SnapshotsArea } from "./areas/snapshots.ts";
 import { TopicConfigsArea } from "./areas/topic-configs.ts";
 import { BrokerSession } from "./broker/broker-session.ts";
+import { MetadataCache } from "./cache/metadata-cache.ts";
 import { Calls } from "./calls/calls.ts";
 import type { KafkaCaller } from "./generated/types.ts";
 import { baseUrlsOf, type Fetch } from "./http/addresses.ts";
@@ -24,18 +25,22 @@ import type { CallOptions } from "./http/call-options.ts";
 import { clusterUrl } from "./http/cluster-path.ts";
 import { QuorateError } from "./http/quorate-error.ts";
 import { Transport } from "./http/transport.ts";
-import { MetadataCache } from "./metadata-cache.ts";
 
 export type { AclDeletion, AclEntry, AclFilter } from "./areas/acls.ts";
 export type { LogFilter, LogPage, RawLog, WatchFilter } from "./areas/log.ts";
 export type { PlanGoal } from "./areas/operations.ts";
 export type { BrokerSessionOptions, IdentityStore, Replica } from "./broker/broker-session.ts";
+export type {
+  CacheChange,
+  ItemChange,
+  ItemOf,
+  MetadataCacheOptions,
+} from "./cache/metadata-cache.ts";
 export type { MetadataUpdate } from "./calls/watch.ts";
 export type * from "./generated/records.ts";
 export type * from "./generated/types.ts";
 export type { ApiResponse } from "./http/api-response.ts";
 export type * from "./http/call-options.ts";
-export type { CacheChange, ItemChange, ItemOf, MetadataCacheOptions } from "./metadata-cache.ts";
 export { BrokerSession, MetadataCache, QuorateError };
 
 export interface QuorateClientOptions {

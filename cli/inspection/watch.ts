@@ -1,7 +1,7 @@
 // `quorate watch`: prints the metadata and then each change, one item per line.
 
+import { isDenial, MetadataCache } from "../../client/cache/metadata-cache.ts";
 import type { MetadataChange } from "../../client/generated/types.ts";
-import { isDenial, MetadataCache } from "../../client/metadata-cache.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { changeLine } from "../../client/sentences/changes.ts";
 import { explain } from "../../host/output/explain.ts";

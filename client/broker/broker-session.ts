@@ -3,10 +3,10 @@
 import type { BrokersArea } from "../areas/brokers.ts";
 import type { ClusterArea } from "../areas/cluster.ts";
 import type { LogArea } from "../areas/log.ts";
+import { type CacheChange, MetadataCache } from "../cache/metadata-cache.ts";
 import type { KafkaBrokerHeartbeat, RegisterBrokerRequest } from "../generated/types.ts";
 import { sleep } from "../http/backoff.ts";
 import { QuorateError } from "../http/quorate-error.ts";
-import { type CacheChange, MetadataCache } from "../metadata-cache.ts";
 import { type Replica, type ReplicaListener, Replicas } from "./replicas.ts";
 import { RequestLoop } from "./request-loop.ts";
 import { type IdentityStore, loadIdentity, type StoredIdentity } from "./stored-identity.ts";

@@ -1,7 +1,7 @@
 /** The replicas of one broker, and the requests about them that the controller has not decided yet. It sends nothing. */
 
+import type { ItemOf } from "../cache/metadata-cache.ts";
 import type { ChangeIsrsRequest, KafkaIsrChangeResultList } from "../generated/types.ts";
-import type { ItemOf } from "../metadata-cache.ts";
 
 /** A partition with a replica on this broker. */
 export interface Replica {

@@ -1,10 +1,10 @@
 /** A copy of the metadata that stays current, like an informer of Kubernetes. */
 
-import type { LogArea, WatchFilter } from "./areas/log.ts";
-import type { MetadataUpdate } from "./calls/watch.ts";
-import type { MetadataItem } from "./generated/types.ts";
-import { sleep } from "./http/backoff.ts";
-import { QuorateError } from "./http/quorate-error.ts";
+import type { LogArea, WatchFilter } from "../areas/log.ts";
+import type { MetadataUpdate } from "../calls/watch.ts";
+import type { MetadataItem } from "../generated/types.ts";
+import { sleep } from "../http/backoff.ts";
+import { QuorateError } from "../http/quorate-error.ts";
 import { type ItemChange, type ItemOf, ItemStore } from "./item-store.ts";
 
 export type { ItemChange, ItemOf };

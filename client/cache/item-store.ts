@@ -1,7 +1,7 @@
 /** The items of a copy of the metadata, by their keys. */
 
-import type { MetadataUpdate } from "./calls/watch.ts";
-import type { MetadataItem } from "./generated/types.ts";
+import type { MetadataUpdate } from "../calls/watch.ts";
+import type { MetadataItem } from "../generated/types.ts";
 
 /** An item before and after an update; null where it does not exist. */
 export interface ItemChange {
