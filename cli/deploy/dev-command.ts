@@ -4,7 +4,7 @@ import { type StdioOptions, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import type { Command } from "commander";
-import { LOOPBACK } from "../../host/ports.ts";
+import { checkPortsFree, LOOPBACK } from "../../host/ports.ts";
 import { withPrivateUmask } from "../../host/storage/secrets/private-files.ts";
 import { DEV_VARS, ensureBootstrapToken } from "../../host/storage/secrets/secret-sources.ts";
 import { rootPathOf } from "../../workers/gateway/http/base-path.ts";
@@ -31,8 +31,18 @@ interface Options {
   readonly log?: LogFormat;
 }
 
-function runWranglerDev({ httpPort, log = process.stdout.isTTY ? "text" : "json" }: Options): void {
+async function runWranglerDev({
+  httpPort,
+  log = process.stdout.isTTY ? "text" : "json",
+}: Options): Promise<void> {
   const wrangler = wranglerPath();
+  // The error of Wrangler recommends an option that this command does not have.
+  await checkPortsFree([
+    {
+      port: httpPort,
+      advice: "Choose another one with --http-port, as in: npm run dev -- --http-port 8788",
+    },
+  ]);
   const isNew = ensureBootstrapToken(DEV_VARS);
   logMessage(
     `${DEV_VARS} ${isNew ? "has a new" : "keeps its"} bootstrap token. Only you can read the file.`,

@@ -9,8 +9,11 @@ import { BrokerSession, QuorateClient, type Replica } from "../../client/quorate
 import { MessageLog } from "./message-log.ts";
 import { Partition } from "./partition.ts";
 
-const { QUORATE_URL = "http://127.0.0.1:8080", QUORATE_TOKEN, PORT, DATA_DIR } = process.env;
-const brokerId = Number(process.argv[2] ?? 101);
+const { QUORATE_URL: url = "http://127.0.0.1:8080", PORT, DATA_DIR } = process.env;
+const { QUORATE_CLUSTER: cluster, QUORATE_TOKEN: token } = process.env;
+const brokerId = Number(process.argv[2]);
+const print = (line: string) => console.log(`broker ${process.argv[2] ?? "without id"}: ${line}`);
+if (!Number.isInteger(brokerId)) fail("Give its id, as in: npm run example -- 101");
 const port = Number(PORT ?? 9000 + brokerId);
 const folder = DATA_DIR ?? `.quorate-example/${brokerId}`;
 const identityPath = `${folder}/identity.json`;
@@ -18,9 +21,8 @@ fs.mkdirSync(folder, { recursive: true });
 
 const partitions = new Map<string, Partition>();
 const nameOf = (replica: Replica) => `${replica.topicName}/${replica.partitionId}`;
-const print = (line: string) => console.log(`broker ${brokerId}: ${line}`);
 
-const client = new QuorateClient({ url: QUORATE_URL, token: QUORATE_TOKEN });
+const client = new QuorateClient({ url, cluster, token });
 const session: BrokerSession = new BrokerSession(client, {
   brokerId,
   listeners: [{ name: "HTTP", host: "127.0.0.1", port }],
@@ -79,11 +81,18 @@ const server = createServer(async (request, response) => {
   response.end(`${JSON.stringify(result)}\n`);
 });
 // The port also keeps a second process with this id away from the data.
-await once(server.listen(port, "127.0.0.1"), "listening");
+await once(server.listen(port, "127.0.0.1"), "listening").catch(() =>
+  fail(`Port ${port} is in use. Stop the other broker with this id, or set PORT.`),
+);
 
 setInterval(() => {
   for (const partition of partitions.values()) partition.removeSlowFollowers();
 }, 1000);
+
+function fail(message: string): never {
+  print(message);
+  process.exit(1);
+}
 
 function flush() {
   for (const partition of partitions.values()) partition.log.flush();
@@ -96,9 +105,6 @@ try {
 } catch {
   // `ended` reports the error, unless a shutdown has interrupted the start.
 }
-await session.ended().catch((error: Error) => {
-  print(error.message);
-  process.exit(1);
-});
+await session.ended().catch((error: Error) => fail(error.message));
 print("shut down cleanly");
 process.exit(0);

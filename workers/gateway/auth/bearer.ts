@@ -53,7 +53,10 @@ export function bearerText(headers: Headers): string | null {
     if (password !== null) return password;
     throw unauthenticated(`Malformed Basic credentials: the password must be the token. ${FORM}`);
   }
-  const isBearer = /^Bearer(\s|$)/i.test(header);
+  // A shell variable that is not set. It may be that of the bootstrap token, which has another form.
+  if (/^Bearer\s*$/i.test(header))
+    throw unauthenticated("The bearer token in the Authorization header is empty.");
+  const isBearer = /^Bearer\s/i.test(header);
   throw unauthenticated(
     isBearer
       ? `Malformed bearer token in the Authorization header. ${FORM}`

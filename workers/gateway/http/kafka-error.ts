@@ -183,7 +183,7 @@ const DESCRIPTIONS: Partial<Record<ErrorName, string>> = {
   DUPLICATE_BROKER_REGISTRATION:
     "Another broker with this id is active, or is still being removed from its partitions. If it has crashed, repeat the request until its session has expired (broker.session.timeout.ms, by default 9 s).",
   INVALID_REGISTRATION:
-    "Invalid registration: the feature metadata.version is missing, or log_dirs is empty, or has an id that is repeated, reserved or registered by another broker.",
+    "Invalid registration: log_dirs needs at least one id, and each must be new or belong to this broker. If features is given, it must contain metadata.version.",
   UNSUPPORTED_VERSION:
     "Unsupported version: the cluster uses a feature level that is outside the range in this request. GET features lists the levels in use.",
 };

@@ -48,7 +48,7 @@ export const uuid = v.pipe(
   v.string("must be a string"),
   v.check(
     (given) => isUuid(given) || HEX_UUID.test(given),
-    "must be a UUID, either as 22 characters of base64url (zdKvEI4lRsWZmUEvvq0fsQ) or in hexadecimal (cdd2af10-8e25-46c5-9999-412fbead1fb1)",
+    "must be a UUID, either as 22 characters of base64url (zdKvEI4lRsWZmUEvvq0fsQ) or in hexadecimal with dashes (cdd2af10-8e25-46c5-9999-412fbead1fb1)",
   ),
   v.transform((given) => {
     if (isUuid(given)) return given;

@@ -75,7 +75,6 @@ test.each([
   [`Basic ${btoa(TOKEN)}`, "Malformed Basic credentials"],
   [`Basic ${btoa(`${TOKEN}:`)}`, "Malformed Basic credentials"],
   [TOKEN, "Unsupported authentication scheme."],
-  ["Bearer", "Malformed bearer token in the Authorization header."],
   [`Bearer ${TOKEN} x`, "Malformed bearer token in the Authorization header."],
   [`Bearer "${TOKEN}"`, "Malformed bearer token in the Authorization header."],
   [`Bearer ${TOKEN}, Bearer ${TOKEN}`, "More than one Authorization header."],
@@ -92,6 +91,13 @@ test.each([
   expect(error.message).toContain(message);
   expect(error.message).toContain("Expected: Authorization: Bearer kr_<id>_<secret>.");
   expect(error.message).not.toContain(SECRET);
+});
+
+test("an empty bearer token is named as such", async () => {
+  expect(await problemOf("Bearer")).toMatchObject({
+    status: 401,
+    message: "The bearer token in the Authorization header is empty.",
+  });
 });
 
 test("two Authorization headers are refused, even if one is valid", () => {
