@@ -186,7 +186,7 @@ test.each([
   ["no token", {}, null, 401, 40101, "An access token is required."],
   [
     "another scheme",
-    { Authorization: "Basic x" },
+    { Authorization: "Digest x" },
     null,
     401,
     40101,
