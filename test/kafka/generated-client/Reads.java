@@ -53,7 +53,8 @@ public class Reads {
     Object value = method.invoke(api.getConstructor(ApiClient.class).newInstance(client), arguments);
     if (!(value instanceof File file)) result.set("value", MAPPER.valueToTree(value));
     else if (read.has("itemType")) addItems(read, Files.readAllLines(file.toPath()), result);
-    else result.put("file", file.getPath());
+    // The generated client deletes its file when the program ends.
+    else result.put("file", Files.copy(file.toPath(), file.toPath().resolveSibling(method.getName())).toString());
   }
 
   private static void addItems(JsonNode read, Iterable<String> lines, ObjectNode result) throws Exception {
