@@ -96,9 +96,11 @@ export function exampleTextOf({ content = {} }: Body): string | undefined {
   return typeof example === "string" ? example : JSON.stringify(example, null, 2);
 }
 
-/** Values by the name of a field or parameter. They exist in the demo cluster. */
+/** Values by the name of a field or parameter. Apart from the UUIDs, they exist in the demo cluster. */
 const VALUES: Readonly<Record<string, unknown>> = {
   topic_name: "orders",
+  topic_id: "zdKvEI4lRsWZmUEvvq0fsQ",
+  directory_id: "MkU3OEVBNTcwNTJENDM2Qg",
   resource_name: "orders",
   broker_id: 11,
   broker_ids: [13],
