@@ -178,6 +178,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Controller {{ $labels.controller_id }} has lost contact with all brokers, and has suspended fencing. See docs/operating/faults.md#brokers-silent."
+      - alert: ReplicaEmptied
+        expr: quorate_controller_fault{fault="replica-emptied"} == 1
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Partitions stay offline, because the replica that could lead has lost its disk. See docs/operating/faults.md#replica-emptied."
       - alert: DiskFull
         expr: quorate_controller_fault{fault="disk-full"} == 1 or increase(quorate_controller_faults_total{fault="disk-full"}[15m]) > 0
         labels: { severity: critical }

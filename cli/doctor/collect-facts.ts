@@ -112,12 +112,13 @@ async function readQuorum(client: QuorateClient, metrics: string): Promise<Quoru
 async function readPartitions(client: QuorateClient): Promise<PartitionFacts> {
   const { value: counts } = await client.cluster.counts();
   const brokers = await client.brokers.list().all();
-  if (new Set(brokers.map(({ rack }) => rack)).size < 2)
+  // The counts of replicas read all partitions.
+  const isComplete = counts.offline_partitions + counts.under_replicated_partitions === 0;
+  if (isComplete && new Set(brokers.map(({ rack }) => rack)).size < 2)
     return { counts, brokers, rackViolations: 0 };
-  const rackViolations = await client.brokers
-    .countReplicas()
-    .then(({ value }) => value.rack_violations, missingOf);
-  return { counts, brokers, rackViolations };
+  const read = await client.brokers.countReplicas().then(({ value }) => value, missingOf);
+  if (read instanceof Missing) return { counts, brokers, rackViolations: read };
+  return { counts, brokers, rackViolations: read.rack_violations, replicaCounts: read.brokers };
 }
 
 /** Rethrows any other error than that of a request. */

@@ -4,6 +4,7 @@ import type {
   KafkaBroker,
   KafkaClusterCounts,
   KafkaQuorumDiagnostics,
+  KafkaReplicaCounts,
 } from "../../client/generated/types.ts";
 
 export type Diagnostics = Omit<KafkaQuorumDiagnostics, "kind" | "metadata" | "cluster_id">;
@@ -59,7 +60,12 @@ export interface PartitionFacts {
     KafkaClusterCounts,
     "partitions" | "offline_partitions" | "under_min_isr_partitions" | "at_min_isr_partitions"
   >;
-  readonly brokers: readonly Pick<KafkaBroker, "broker_id" | "rack" | "maintenance">[];
+  readonly brokers: readonly Pick<
+    KafkaBroker,
+    "broker_id" | "rack" | "maintenance" | "failed_log_dirs"
+  >[];
+  /** Absent if they were not needed, or could not be read. */
+  readonly replicaCounts?: KafkaReplicaCounts["brokers"];
   /** 0 with fewer than two racks. */
   readonly rackViolations: number | Missing;
 }

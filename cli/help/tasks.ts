@@ -80,6 +80,8 @@ quorate reassignment cancel orders 0
 quorate election preferred
 quorate election preferred orders 0
 quorate election unclean orders 0
+quorate election unclean orders 0 --leader 12
+quorate election unclean orders 0 --leader 14 --accept data-loss
 quorate feature list
 quorate feature upgrade metadata.version 4.1 --dry-run
 quorate feature downgrade group.version 0

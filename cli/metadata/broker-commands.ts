@@ -2,6 +2,7 @@
 
 import type { Command } from "commander";
 import type { KafkaPartition, QuorateClient } from "../../client/quorate-client.ts";
+import { brokerDiskSentences } from "../../client/sentences/disks.ts";
 import { brokerState, counted, duration } from "../../client/sentences/words.ts";
 import { integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
@@ -62,6 +63,7 @@ async function describeBroker(client: QuorateClient, id: number): Promise<Output
       (one) => `Listener        ${one.name}://${one.host}:${one.port} (${one.security_protocol})`,
     ),
     ...value.log_dirs.map((directory) => `Log directory   ${directory}`),
+    ...brokerDiskSentences(value, counts[0]).map((text) => `Disk problem    ${text}`),
     ...value.features.map(
       (one) => `Supports        ${one.name} ${one.min_version} to ${one.max_version}`,
     ),

@@ -1069,9 +1069,9 @@ export class TopicsEndpoints extends Area {
 
 export class ElectionsEndpoints extends Area {
   /**
-   * Elect leaders. PREFERRED elects the preferred leader. UNCLEAN elects any active replica of
-   * a partition without a leader and may lose records. Without partitions, the election covers
-   * every partition that needs one.
+   * Elect leaders. PREFERRED elects the preferred leader. UNCLEAN elects the first active one
+   * of the candidates of a partition without a leader, and may lose records. Without
+   * partitions, the election covers every partition that needs one.
    * @returns The result for each partition.
    */
   elect(

@@ -130,6 +130,11 @@ export interface KafkaBroker {
    */
   readonly heartbeat_age_ms?: number | null | undefined;
   readonly log_dirs: readonly string[];
+  /**
+   * The directories that the broker has reported as offline since its registration. Absent if
+   * there are none.
+   */
+  readonly failed_log_dirs?: readonly string[] | undefined;
   readonly configs: { readonly related: string };
   readonly partition_replicas: { readonly related: string };
 }
@@ -237,6 +242,7 @@ export interface ControllerFault {
     | "quorum-conflict"
     | "broker-ahead"
     | "brokers-silent"
+    | "replica-emptied"
     | "disk-full"
     | "disk-read-only"
     | "disk-failed"
@@ -476,6 +482,13 @@ export interface KafkaReplicaCounts {
     readonly leaders: number;
     readonly preferred_leaders: number;
     readonly out_of_sync_replicas: number;
+    /**
+     * The numbers of replicas with each of the disk_problems of a partition. Absent if there are
+     * none.
+     */
+    readonly disk_problems?:
+      | { readonly failed: number; readonly missing: number; readonly emptied: number }
+      | undefined;
   }[];
   /** The partitions whose replicas could be spread more evenly over the racks. */
   readonly rack_violations: number;
@@ -536,6 +549,31 @@ export interface KafkaPartition {
   readonly elr: readonly number[];
   readonly adding_replicas: readonly number[];
   readonly removing_replicas: readonly number[];
+  /**
+   * Absent if no replica has one. failed: the broker has reported the directory of the replica
+   * as offline. missing: the broker has registered without it. emptied: the broker has then
+   * created the replica in another directory, and it has not been in sync since.
+   */
+  readonly disk_problems?:
+    | readonly { readonly broker_id: number; readonly problem: "failed" | "missing" | "emptied" }[]
+    | undefined;
+  /**
+   * Only without a leader: the replicas in the order of an unclean election, the probably most
+   * complete one first.
+   */
+  readonly candidates?:
+    | readonly {
+        readonly broker_id: number;
+        readonly is_active: boolean;
+        /** Whether the controller elects this replica by itself once it is available. */
+        readonly is_awaited: boolean;
+        /**
+         * The partition epoch at which the replica left the ISR. Null if it is in the ISR, never
+         * was, or that is unknown.
+         */
+        readonly left_isr_epoch: number | null;
+      }[]
+    | undefined;
 }
 
 export interface KafkaPartitionList {
@@ -1198,6 +1236,11 @@ export type MetadataItem =
         readonly max_version: number;
       }[];
       readonly log_dirs: readonly string[];
+      /**
+       * The directories that the broker has reported as offline since its registration. Absent if
+       * there are none.
+       */
+      readonly failed_log_dirs?: readonly string[] | undefined;
     }
   | {
       readonly type: "TOPIC";
@@ -1214,6 +1257,8 @@ export type MetadataItem =
       readonly isr: readonly number[];
       readonly elr: readonly number[];
       readonly last_known_elr: readonly number[];
+      /** The replicas that have lost their disks. Absent if there are none. */
+      readonly emptied_replicas?: readonly number[] | undefined;
       readonly adding_replicas: readonly number[];
       readonly removing_replicas: readonly number[];
       readonly leader_id: number;
@@ -1783,8 +1828,8 @@ export interface UpdateTopicPartitionsRequest {
 
 /**
  * The request body of electLeaders ("Elect leaders"). PREFERRED elects the preferred leader.
- * UNCLEAN elects any active replica of a partition without a leader and may lose records.
- * Without partitions, the election covers every partition that needs one.
+ * UNCLEAN elects the first active one of the candidates of a partition without a leader, and
+ * may lose records. Without partitions, the election covers every partition that needs one.
  */
 export interface ElectLeadersRequest {
   readonly election_type: "PREFERRED" | "UNCLEAN";
@@ -1792,6 +1837,14 @@ export interface ElectLeadersRequest {
     | readonly { readonly topic_name: string; readonly partition_id: number }[]
     | null
     | undefined;
+  /** The broker to elect. Needs UNCLEAN and partitions. */
+  readonly leader_id?: number | undefined;
+  /**
+   * Allows a leader_id whose replica was emptied, or that has no replica if no other one is
+   * available. The partition restarts empty, and returning replicas discard their records.
+   * Default: false.
+   */
+  readonly accept_data_loss?: boolean | undefined;
 }
 
 /**

@@ -83,6 +83,12 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
     remedy:
       "Check the brokers, their bridges and their network link. The hold ends when they return, when one of them restarts, or after `quorate.broker.silence.hold.ms`.",
   },
+  "replica-emptied": {
+    cause:
+      "Partitions stay offline, because the replica that could lead has lost its disk, and would erase the other replicas.",
+    remedy:
+      "Start the brokers of the other replicas. If they will not return, `quorate election unclean <topic> <partition>` shows the candidates and elects one.",
+  },
   "disk-full": {
     cause: "The disk is full.",
     remedy: "Free some space, but delete no file of the data folder. The controller then returns.",

@@ -2,6 +2,7 @@
 
 import type {
   HistoryEntry,
+  KafkaPartition,
   MetadataChange,
   MetadataItem,
   UntypedLogRecord,
@@ -15,6 +16,7 @@ import {
   requestReason,
 } from "./causes.ts";
 import { describeChange, fieldsText, itemOf } from "./changes.ts";
+import { offlineRemedy, replicaDiskSentences } from "./disks.ts";
 import { brokerList, idList, type Severity } from "./words.ts";
 
 type Partition = Extract<MetadataItem, { type: "PARTITION" }>;
@@ -99,13 +101,13 @@ export function explainChoice(entries: readonly HistoryEntry[]): string | null {
 
 /** What has to happen until a partition is healthy; null if it is. */
 export function nextStepOf(
-  partition: Pick<Partition, "leader_id" | "replica_ids" | "isr" | "elr" | "adding_replicas">,
+  partition: Parameters<typeof offlineRemedy>[0] &
+    Pick<KafkaPartition, "leader_id" | "replica_ids" | "isr" | "adding_replicas">,
 ): string | null {
-  const { leader_id: leader, replica_ids: replicas, isr, elr, adding_replicas: adding } = partition;
-  if (leader < 0) {
-    const safe = [...isr, ...elr];
-    return `The partition gets a leader when ${safe.length === 0 ? "its last leader" : `broker ${safe.join(" or ")}`} returns. An unclean election can lose records.`;
-  }
+  const { leader_id: leader, replica_ids: replicas, isr, adding_replicas: adding } = partition;
+  const disks = replicaDiskSentences(partition);
+  if (leader < 0) return [...disks, offlineRemedy(partition)].join(" ");
+  if (disks.length > 0) return disks.join(" ");
   if (adding.length > 0)
     return `The reassignment ends when the ISR includes ${brokerList(adding)}.`;
   const [preferred = leader] = replicas;
@@ -187,15 +189,21 @@ function writtenReasons(entry: HistoryEntry, broker: BrokerEvent | null): Reason
   const isUnclean = before?.leader_recovery_state === 0 && after?.leader_recovery_state === 1;
   const basis = isUnrecorded(cause) ? "concluded" : "written";
   return [
-    isUnclean
-      ? "an unclean election chose a replica outside the ISR, which can lose records"
-      : null,
+    isUnclean ? uncleanReason(before, after) : null,
     broker?.text,
     failureReason(cause),
     PERIODIC_TASKS[cause?.reason ?? ""],
     operationReason(entry),
     requestReason(cause),
   ].flatMap((text) => (text ? { text, basis } : []));
+}
+
+function uncleanReason(before: Partition, { emptied_replicas: emptied = [] }: Partition): string {
+  const eligible = [...before.isr, ...before.elr, ...before.last_known_elr];
+  const lost = emptied.filter((id) => eligible.includes(id));
+  return lost.length === 0
+    ? "an unclean election chose a replica outside the ISR, which can lose records"
+    : `the replica on ${brokerList(lost)} lost its disk, and an unclean election chose one with data, which can lack the newest records`;
 }
 
 function operationReason(entry: HistoryEntry): string | null {

@@ -18,6 +18,7 @@ export function ageText(ageMs: number | null | undefined): string {
 
 export function BrokerState({ broker }: { broker: KafkaBroker }) {
   const state = brokerState(broker);
+  if (broker.failed_log_dirs) return <State tone="warning">{state}, with a failed disk</State>;
   return <State tone={state === "active" ? "info" : "warning"}>{state}</State>;
 }
 

@@ -1,6 +1,7 @@
 /** Partitions with their leader, replicas and health. */
 
 import type { KafkaPartition } from "../../client/quorate-client.ts";
+import { DISK_PROBLEM_TEXTS } from "../../client/sentences/disks.ts";
 import { idSet } from "../../client/sentences/words.ts";
 import { href, topicPath } from "../state/location.ts";
 import { Table } from "./layout.tsx";
@@ -59,7 +60,10 @@ export function healthOf(
 
 export function Health({ partition }: { partition: KafkaPartition }) {
   const [tone, text] = healthOf(partition);
-  return <State tone={tone}>{text}</State>;
+  const disks = (partition.disk_problems ?? []).map(
+    ({ broker_id: id, problem }) => `replica ${id} is ${DISK_PROBLEM_TEXTS[problem]}`,
+  );
+  return <State tone={tone}>{[text, ...disks].join("; ")}</State>;
 }
 
 export function Leader({

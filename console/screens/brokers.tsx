@@ -1,6 +1,7 @@
 /** All brokers, and one broker with its history and its replicas. */
 
 import type { KafkaBroker } from "../../client/quorate-client.ts";
+import { brokerDiskSentences } from "../../client/sentences/disks.ts";
 import { brokerState, counted, grouped } from "../../client/sentences/words.ts";
 import { ageText, BrokerState, NoBrokers } from "../parts/broker-state.tsx";
 import { Commands, curl, curlRead, kafkaTool, quorate } from "../parts/commands.tsx";
@@ -96,6 +97,9 @@ export function BrokersScreen() {
 
 export function BrokerScreen({ id }: { id: number }) {
   const query = useQuery([], (read) => api().brokers.get(id, withHeartbeat(read)), HEARTBEAT_POLL);
+  const counts = useQuery([], (read) => api().brokers.countReplicas({ ...read, brokerId: id }), {
+    pauseMs: 2000,
+  });
   const history = useHistory((options) => api().history.ofBroker(id, options));
   const replicas = useRows([], (options) => api().brokers.listPartitions(id, options));
   return (
@@ -111,6 +115,8 @@ export function BrokerScreen({ id }: { id: number }) {
             facts={{
               State: <BrokerState broker={broker} />,
               "Last heartbeat": heartbeatText(broker),
+              "Disk problems":
+                brokerDiskSentences(broker, counts.value?.value.brokers[0]).join(" ") || false,
               Rack: broker.rack ?? "none",
               "Broker epoch": broker.broker_epoch,
               Listeners: broker.listeners

@@ -1,6 +1,7 @@
 /** The first screen: is the cluster healthy, which controller leads, and what has just happened? */
 
 import type { KafkaBroker, KafkaClusterCounts } from "../../client/quorate-client.ts";
+import { brokerDiskSentences, replicaDiskSentences } from "../../client/sentences/disks.ts";
 import { explainLeader } from "../../client/sentences/history.ts";
 import { counted, grouped, idList } from "../../client/sentences/words.ts";
 import { NoBrokers } from "../parts/broker-state.tsx";
@@ -178,6 +179,9 @@ function Health({ quorum, brokers, counts }: Cluster) {
       `${counted(underMinIsr, "partition is", "partitions are")} under min ISR: producers with acks=all fail.`,
     ...nodeProblems("Controller", controllerNodes(quorum)),
     ...nodeProblems("Broker", brokerNodes(quorum, brokers)),
+    ...brokers
+      .flatMap((broker) => brokerDiskSentences(broker, undefined))
+      .slice(0, MAX_NAMED_NODES),
     underReplicated > 0 &&
       `${counted(underReplicated, "partition is", "partitions are")} under-replicated.`,
   ]
@@ -223,12 +227,13 @@ function OfflineExample() {
       api().history.ofPartition(topic, partition, { ...read, pageSize: 3 }),
       3,
     );
-    return { topic, partition, reason: explainLeader(rows).step?.reasons[0] };
+    const disks = replicaDiskSentences(first).join(" ");
+    return { topic, partition, disks, reason: explainLeader(rows).step?.reasons[0] };
   });
-  return value?.reason ? (
+  return value?.reason || value?.disks ? (
     <p>
-      <PartitionLink topic={value.topic} partition={value.partition} /> lost its leader because{" "}
-      {value.reason.text}.
+      <PartitionLink topic={value.topic} partition={value.partition} /> lost its leader
+      {value.reason && ` because ${value.reason.text}`}.{value.disks && ` ${value.disks}`}
     </p>
   ) : null;
 }

@@ -87,6 +87,9 @@ function PartitionCommands({ partition }: { partition: KafkaPartition }) {
       tasks={{
         Explain: [quorate(`why ${quoted(topic_name)} ${partition_id}`), curlRead(path)],
         [task]: [
+          ...(type === "UNCLEAN"
+            ? [quorate(`election unclean ${quoted(topic_name)} ${partition_id}`)]
+            : []),
           curl("POST", "/elections", {
             election_type: type,
             partitions: [{ topic_name, partition_id }],

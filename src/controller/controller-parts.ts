@@ -149,7 +149,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
       guard,
       replica,
       faults,
-      heldBrokers: () => leadership.active?.brokers.heldBrokers ?? [],
+      monitor: () => leadership.active?.brokers,
     }),
     ownMembership: following ?? new OwnMembership(parts),
   };

@@ -37,6 +37,8 @@ export const FAULT_NAMES = [
   "broker-ahead",
   /** All brokers have fallen silent together, and this leader holds their fencing back. */
   "brokers-silent",
+  /** A partition stays offline, because its eligible replica has lost its disk and the best survivor is not available. */
+  "replica-emptied",
   /** A write has failed because the disk is full. The host or the gateway reports this fault and the following ones. */
   "disk-full",
   /** A write has failed because the file system is read-only. */

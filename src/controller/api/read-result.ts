@@ -15,6 +15,7 @@ import type {
   TopicState,
 } from "../../state/model/metadata-view.ts";
 import type { MinIsrState } from "../../state/partitions/min-isr.ts";
+import type { Candidate, DiskProblem } from "../../state/partitions/replica-problems.ts";
 import type { ControllerEndpoint } from "./controller-facts.ts";
 import type { BatchSummary } from "./log-record.ts";
 
@@ -68,6 +69,9 @@ export interface ListedTopic extends TopicState {
 export interface DescribedPartition extends PartitionState {
   /** Absent in the image and its history. */
   readonly minIsrState?: MinIsrState;
+  /** Both are absent as well if there are none. */
+  readonly diskProblems?: readonly { readonly brokerId: number; readonly problem: DiskProblem }[];
+  readonly candidates?: readonly Candidate[];
 }
 
 export interface ReplicaCounts {
@@ -76,6 +80,8 @@ export interface ReplicaCounts {
   leaders: number;
   preferredLeaders: number;
   outOfSyncReplicas: number;
+  /** Absent if no replica has one. */
+  diskProblems?: Partial<Record<DiskProblem, number>>;
 }
 
 export interface NamedRisk extends Omit<StopRisk, "minIsr">, NamedPartition {

@@ -83,6 +83,8 @@ export interface ControllerConfig {
   readonly timing: RaftTiming;
   /** quorate.broker.truncation.enable: whether brokers with metadata that the quorum lacks are told to discard it. */
   readonly brokerTruncationEnable: boolean;
+  /** quorate.survivor.election.enable. Decisions read it with `electsSurvivors`. */
+  readonly survivorElectionEnable: boolean;
   /** quorate.verify.interval.ms: the time between two scrubs and comparisons of the state; Infinity when switched off. */
   readonly verifyIntervalMs: number;
   /** quorate.start.wait.ms: how long a voter that has started waits for all others before it takes part in an election. */
@@ -176,6 +178,7 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
     deploymentId: integer(DEPLOYMENT_ID_PROPERTY),
     timing: quorumTiming(properties),
     brokerTruncationEnable: flag("quorate.broker.truncation.enable"),
+    survivorElectionEnable: flag("quorate.survivor.election.enable"),
     verifyIntervalMs: integer("quorate.verify.interval.ms") || NEVER,
     parkIdleMs: integer("quorate.park.idle.ms") || NEVER,
     startWaitMs: integer("quorate.start.wait.ms"),

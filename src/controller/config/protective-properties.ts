@@ -17,6 +17,7 @@ export function protectiveProperties(config: ControllerConfig): ReadonlyMap<stri
     ["allow.everyone.if.no.acl.found", config.allowEveryoneIfNoAclFound],
     ["quorate.http.authentication.required", config.httpAuthenticationRequired],
     ["quorate.broker.truncation.enable", config.brokerTruncationEnable],
+    ["quorate.survivor.election.enable", config.survivorElectionEnable],
     ["delete.topic.enable", config.deleteTopicEnable],
     ["min.insync.replicas", Number(properties.get("min.insync.replicas") ?? 1)],
     [

@@ -1,4 +1,7 @@
-/** Raises the faults about brokers that stay unfenced, and so look healthy: those that get no metadata, and those that are held. */
+/**
+ * Raises the faults about brokers that stay unfenced, and so look healthy: those that get no metadata, those that are held, and
+ * those with emptied replicas that must not lead.
+ */
 
 import type { ObserverGuard } from "../../raft/progress/observer-guard.ts";
 import type { Replica } from "../../raft/replica.ts";
@@ -11,7 +14,10 @@ interface BrokerWatchParts {
   readonly guard: ObserverGuard;
   readonly replica: Pick<Replica, "isLeader">;
   readonly faults: Faults;
-  readonly heldBrokers: () => Brokers;
+  /** The findings of the active controller. */
+  readonly monitor: () =>
+    | { readonly heldBrokers: Brokers; readonly awaitingSurvivor: string | null }
+    | undefined;
 }
 
 const MAX_NAMED_BROKERS = 20;
@@ -25,9 +31,12 @@ export class BrokerWatch {
 
   /** To be called after each batch of events. A leader has periodic tasks, so this needs no deadline. */
   settle(nowMs: number): void {
-    const { guard, replica, heldBrokers } = this.#parts;
+    const { guard, replica, faults, monitor } = this.#parts;
+    const { heldBrokers = [], awaitingSurvivor: partition = null } = monitor() ?? {};
     this.#report("broker-ahead", replica.isLeader ? guard.brokersAhead(nowMs) : [], nowMs);
-    this.#report("brokers-silent", heldBrokers(), nowMs);
+    this.#report("brokers-silent", heldBrokers, nowMs);
+    if (partition === null) faults.clear("replica-emptied", nowMs);
+    else faults.explain("replica-emptied", `for example ${partition}`, nowMs);
   }
 
   #report(name: FaultName, brokers: Brokers, nowMs: number): void {

@@ -1,4 +1,4 @@
-/** The changes of brokers for which Kafka has no request. */
+/** The changes of brokers and their leaderships for which Kafka has no request. */
 
 import { withCause } from "../../protocol/batch-cause.ts";
 import {
@@ -6,6 +6,7 @@ import {
   MAINTENANCE_CHANGE,
   RESTART_ADVICE,
 } from "../../state/brokers/decide-maintenance.ts";
+import { decideChosenLeader, LEADER_CHOICE } from "../../state/partitions/decide-chosen-leader.ts";
 import type { ApiFailure } from "../api/api.ts";
 import { alterCluster } from "../reads/read-permissions.ts";
 import { CHANGE_TIMEOUT_MS, changeCall, withReply } from "./gateway-change.ts";
@@ -39,6 +40,19 @@ export const brokerCalls = {
         error: "POLICY_VIOLATION",
         message: `The active controller is an Apache controller, which ignores a maintenance. ${RESTART_ADVICE}`,
       }),
+    },
+  }),
+  /** Makes a broker the leader of offline partitions. */
+  "choose-leader": changeCall({
+    input: { choice: LEADER_CHOICE },
+    reply: "leader-chosen",
+    name: ({ choice }) => (choice.acceptsDataLoss ? "ChooseLeaderWithDataLoss" : "ChooseLeader"),
+    resources: ({ choice }) => [...new Set(choice.partitions.map(({ topic }) => `Topic:${topic}`))],
+    permission: alterCluster,
+    *decide({ choice }, { parts, active, cause }) {
+      const decision = yield* decideChosenLeader(choice, active.scope.metadata.view());
+      const deadlineMs = parts.scheduler.nowMs + CHANGE_TIMEOUT_MS;
+      return { ...withCause(decision, cause), deadlineMs };
     },
   }),
 };

@@ -19,6 +19,7 @@ import {
 import { MinIsr, type MinIsrState, searchIncompleteIsrs } from "../../state/partitions/min-isr.ts";
 import { isReassigning } from "../../state/partitions/partition-reassignment.ts";
 import { onlyOfTopic } from "../../state/partitions/partition-steps.ts";
+import { diskProblemOf, leaderCandidates } from "../../state/partitions/replica-problems.ts";
 import { PAGE, type Page } from "../api/api.ts";
 import type {
   DescribedPartition,
@@ -42,7 +43,7 @@ import type { TopicVisibility } from "./visible-topics.ts";
 /** The marked partitions that one read examines: a million offline ones take a hundred reads. */
 const MAX_MARKED = 10_000;
 
-const MARK = keyOf<PartitionMark | MinIsrState>({
+const MARK = keyOf<Exclude<PartitionMark, "awaiting-survivor"> | MinIsrState>({
   ...{ reassigning: 0, leaderless: 0, imbalanced: 0, elr: 0 },
   ...{ "under-replicated": 0, "at-min-isr": 0, "under-min-isr": 0 },
 });
@@ -170,11 +171,23 @@ function candidatesOf(
 }
 
 export function describePartition(
+  view: MetadataView,
   minIsr: MinIsr,
   at: Pick<PartitionAt, "topicId" | "partition">,
 ): DescribedPartition {
   const minIsrState = minIsr.stateOf(at);
-  return minIsrState === null ? at.partition : { ...at.partition, minIsrState };
+  const { partition } = at;
+  const candidates = leaderCandidates(view, partition);
+  const diskProblems = partition.replicas.flatMap((brokerId) => {
+    const problem = diskProblemOf(view, partition, brokerId);
+    return problem === null ? [] : { brokerId, problem };
+  });
+  return {
+    ...partition,
+    ...(minIsrState && { minIsrState }),
+    ...(candidates && { candidates }),
+    ...(diskProblems.length > 0 && { diskProblems }),
+  };
 }
 
 function* afterPosition(
@@ -214,7 +227,7 @@ function* partitionPage(
   const partitions = yield* mapSteps(items, ({ topicId, partitionIndex, partition }) => ({
     topic: view.topicById(topicId)?.name ?? "",
     index: partitionIndex,
-    partition: describePartition(minIsr, { topicId, partition }),
+    partition: describePartition(view, minIsr, { topicId, partition }),
   }));
   return { partitions, shown, next };
 }

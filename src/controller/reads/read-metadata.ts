@@ -162,7 +162,7 @@ function* readTopic(
   for (let index = from; index < end; index++) {
     const partition = view.partition(topic.topicId, index);
     if (partition !== null)
-      partitions.push(describePartition(minIsr, { topicId: topic.topicId, partition }));
+      partitions.push(describePartition(view, minIsr, { topicId: topic.topicId, partition }));
     if (index + 1 < end) yield;
   }
   const replicationFactor = view.replicationFactor(topic.topicId);

@@ -10,6 +10,7 @@ import { ConfigSource, effectiveTopicConfigs } from "../../state/configs/effecti
 import type { PartitionAt, PartitionPosition } from "../../state/model/metadata-view.ts";
 import { MIN_ISR_CONFIG, MinIsr, searchIncompleteIsrs } from "../../state/partitions/min-isr.ts";
 import { searchPartitions } from "../../state/partitions/partition-steps.ts";
+import { diskProblemOf } from "../../state/partitions/replica-problems.ts";
 import { finalReplicas, rackViolationTest } from "../../state/planning/rack-spread.ts";
 import { MAX_NAMED_RISKS, type NamedRisk, type ReplicaCounts } from "../api/read-result.ts";
 import { onTopic } from "../authorization/authorization.ts";
@@ -55,7 +56,7 @@ export const surveyReads = {
       const next = yield* visitingPart(read.from, search, ({ partition }) => {
         if (isViolation(finalReplicas(partition))) rackViolations += 1;
         for (const brokerId of partition.replicas) {
-          const counts = byId.get(brokerId) ?? {
+          const counts: ReplicaCounts = byId.get(brokerId) ?? {
             brokerId,
             replicas: 0,
             leaders: 0,
@@ -67,6 +68,10 @@ export const surveyReads = {
           counts.leaders += Number(brokerId === partition.leader);
           counts.preferredLeaders += Number(brokerId === partition.replicas[0]);
           counts.outOfSyncReplicas += Number(!partition.isr.includes(brokerId));
+          const problem = diskProblemOf(view, partition, brokerId);
+          if (problem === null) continue;
+          counts.diskProblems ??= {};
+          counts.diskProblems[problem] = (counts.diskProblems[problem] ?? 0) + 1;
         }
       });
       return { brokers: [...byId.values()], rackViolations, next };

@@ -85,6 +85,17 @@ export const NO_LEADER = -1;
 /** RECOVERING after an unclean leader election (KIP-704). */
 export const LeaderRecoveryState = { RECOVERED: 0, RECOVERING: 1 } as const;
 
+/** What earlier changes of a partition say about the data of one replica. Kafka keeps none of it. */
+export interface ReplicaHistory {
+  readonly brokerId: number;
+  /** The partition epoch at which the replica left the ISR; 0 if it is in the ISR, or never was. */
+  readonly leftIsrEpoch: number;
+  /** The directory with the data, if it is not the assigned one; otherwise zero. The unassigned id if it is not reported yet. */
+  readonly dataDirectory: Uuid;
+  /** The replica was assigned to a new directory while its broker lacked the old one, and has not been in sync since. */
+  readonly isEmptied: boolean;
+}
+
 export interface PartitionState {
   readonly replicas: readonly number[];
   /** One directory for each replica, in the same order. */
@@ -100,6 +111,8 @@ export interface PartitionState {
   readonly leaderRecoveryState: number;
   readonly leaderEpoch: number;
   readonly partitionEpoch: number;
+  /** In replica order, and only for replicas with something to record. Undefined if there is none, as in a healthy partition. */
+  readonly history?: readonly ReplicaHistory[] | undefined;
 }
 
 /** The place of a partition in the order by topic id and index. */
@@ -201,8 +214,8 @@ export interface DelegationTokenState {
 
 /**
  * Properties of partitions that are indexed: a reassignment; no leader; another leader than the preferred one, or none; an ELR
- * or last known ELR; a leader and an incomplete ISR; and for each broker id, that a preferred election can elect this broker
- * when it is active.
+ * or last known ELR; a leader and an incomplete ISR; no leader because of an emptied replica; and for each broker id, that a
+ * preferred election can elect this broker when it is active.
  */
 export type PartitionMark =
   | "reassigning"
@@ -210,6 +223,7 @@ export type PartitionMark =
   | "imbalanced"
   | "elr"
   | "under-replicated"
+  | "awaiting-survivor"
   | `electable-${number}`;
 
 /** The numbers of partitions with a mark. */

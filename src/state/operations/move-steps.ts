@@ -13,14 +13,12 @@ import { configuredMinIsr } from "../partitions/min-isr.ts";
 import { isSameList } from "../partitions/partition-change.ts";
 import { isReassigning } from "../partitions/partition-reassignment.ts";
 import { hasUncordonedDirs } from "../partitions/placement.ts";
-import type { Move } from "../planning/plan.ts";
+import { LEADERLESS, type Move } from "../planning/plan.ts";
 import { finalReplicas } from "../planning/rack-spread.ts";
 
 /** The limit for the whole cluster. Each OperationRecord lists all active moves. */
 export const MAX_ACTIVE_MOVES = 50;
 
-export const LEADERLESS =
-  "The partition has no leader. Start a broker that has an in-sync replica. If none will return, run an unclean election, which can lose messages.";
 export const FOREIGN_REASSIGNMENT =
   "Another client is reassigning the partition. Wait for that reassignment, or cancel it.";
 

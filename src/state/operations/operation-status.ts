@@ -5,8 +5,9 @@ import { NO_LEADER } from "../model/metadata-view.ts";
 import type { ActiveMove, OperationState } from "../model/operation-state.ts";
 import { isDirectoryOnline } from "../partitions/leader-election.ts";
 import { configuredMinIsr } from "../partitions/min-isr.ts";
+import { LEADERLESS } from "../planning/plan.ts";
 import { canRevert } from "./decide-operation-progress.ts";
-import { absenceReason, LEADERLESS, progressOf } from "./move-steps.ts";
+import { absenceReason, progressOf } from "./move-steps.ts";
 
 /** The controller sees no offsets of replicas, so only its age tells that a copy between healthy brokers may be stuck. */
 const SLOW_MOVE_MINUTES = 10;

@@ -159,12 +159,12 @@ function cancel(
 ): PartitionChange | Refusal | null {
   if (!isReassigning(partition)) return new Refusal(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS);
   const errorCode = ErrorCode.INVALID_REPLICA_ASSIGNMENT;
-  const revert = reassignmentRevert(partition);
+  const changeRules = rules.changeRules(topicId, partition);
+  const revert = reassignmentRevert(partition, changeRules.ranking);
   if (revert === null) {
     const message = "Invalid replica assignment: addingReplicas contains all replicas.";
     return new Refusal(errorCode, message);
   }
-  const changeRules = rules.changeRules(topicId, partition);
   if (revert.unclean && changeRules.mode !== "unclean") {
     const message = `Unable to revert partition assignment for ${name}:${partitionIndex} because it would require an unclean leader election.`;
     return new Refusal(errorCode, message);

@@ -71,7 +71,7 @@ interface ElectionRun {
   readonly records: NewRecord[];
 }
 
-const NOT_NEEDED = new Refusal(
+export const NOT_NEEDED = new Refusal(
   ErrorCode.ELECTION_NOT_NEEDED,
   "Leader election not needed for topic partition.",
 );
@@ -182,11 +182,8 @@ function* electRequested(
     name: string,
     partitionIndex: number,
   ): Refusal | null => {
-    if (topic === null) return unknown(`No such topic as ${quotedTopicName(name)}`);
-    const { topicId } = topic;
-    const partition = view.partition(topicId, partitionIndex);
-    if (partition === null) return unknown(`No such partition as ${name}-${partitionIndex}`);
-    const elected = elections.elect({ topicId, partitionIndex, partition });
+    const at = findPartition(view, topic, name, partitionIndex);
+    const elected = at instanceof Refusal ? at : elections.elect(at);
     if (elected instanceof Refusal) return elected;
     records.push(elected);
     return null;
@@ -202,6 +199,20 @@ function* electRequested(
     results.push({ topic: name, partitionResult });
   }
   return results;
+}
+
+/** `topic` is the one with that name, if any. Error code: UNKNOWN_TOPIC_OR_PARTITION. */
+export function findPartition(
+  view: MetadataView,
+  topic: TopicState | null,
+  name: string,
+  partitionIndex: number,
+): PartitionAt | Refusal {
+  if (topic === null) return unknown(`No such topic as ${quotedTopicName(name)}`);
+  const { topicId } = topic;
+  const partition = view.partition(topicId, partitionIndex);
+  if (partition === null) return unknown(`No such partition as ${name}-${partitionIndex}`);
+  return { topicId, partitionIndex, partition };
 }
 
 function unknown(message: string): Refusal {

@@ -9,6 +9,7 @@ import {
   type PartitionState,
   type ViewCache,
 } from "../model/metadata-view.ts";
+import { bestSurvivors, eligibleReplicas, isEmptied, ranked } from "../model/survivors.ts";
 
 /**
  * `preferred` elects the first replica if it is eligible; `online` keeps an eligible leader; `unclean` accepts any active
@@ -33,6 +34,8 @@ interface Election {
   isAcceptable(replica: number): boolean;
   /** These brokers lead only if no other replica is eligible. */
   readonly lastResortIds: readonly number[];
+  /** The partition whose history ranks the replicas. Undefined for Apache's rules. */
+  readonly ranking: PartitionState | undefined;
 }
 
 interface Elected {
@@ -40,20 +43,40 @@ interface Elected {
   readonly leader: number;
   /** True when the leader may lack committed messages. */
   readonly unclean: boolean;
+  /** True when a survivor is elected in place of an emptied replica. */
+  readonly replacesEmptied?: boolean;
 }
 
+/** An emptied replica does not lead while a survivor exists, because the survivor would truncate its log to that of the leader. */
 export function electLeader(election: Election): Elected {
+  const { ranking, replicas } = election;
+  const elected = electAmongAcceptable(election);
+  if (ranking === undefined || !isEmptied(ranking, elected.leader)) return elected;
+  const best = bestSurvivors(ranking, replicas);
+  if (best.length === 0) return elected;
+  const isSurvivor = (id: number) => !isEmptied(ranking, id);
+  const isAcceptable = (id: number) => isSurvivor(id) && election.isAcceptable(id);
+  const other = electAmongAcceptable({ ...election, isAcceptable });
+  // An eligible survivor has all committed messages, so it is worth waiting for.
+  if (other.leader !== NO_LEADER || eligibleReplicas(election).some(isSurvivor)) return other;
+  // A survivor that left the ISR earlier would make the best ones truncate.
+  const leader = best.find(isAcceptable);
+  return leader === undefined ? other : { leader, unclean: true, replacesEmptied: true };
+}
+
+function electAmongAcceptable(election: Election): Elected {
   const clean = electWithLastResort(election);
   if (clean !== NO_LEADER) return { leader: clean, unclean: false };
-  const { mode, replicas, isr, elr, lastKnownElr, elrEnabled, isAcceptable } = election;
+  const { mode, replicas, isr, elr, lastKnownElr, elrEnabled, isAcceptable, ranking } = election;
   if (elrEnabled && isr.length === 0 && elr.length === 0) {
     const [lastKnown] = lastKnownElr;
     if (lastKnown !== undefined && lastKnownElr.length === 1 && isAcceptable(lastKnown)) {
       return { leader: lastKnown, unclean: true };
     }
   }
-  const uncleanLeader =
-    mode === "unclean" ? replicas.find((replica) => isAcceptable(replica)) : undefined;
+  if (mode !== "unclean") return { leader: NO_LEADER, unclean: false };
+  const candidates = ranking === undefined ? replicas : ranked(ranking, replicas);
+  const uncleanLeader = candidates.find((replica) => isAcceptable(replica));
   return { leader: uncleanLeader ?? NO_LEADER, unclean: uncleanLeader !== undefined };
 }
 

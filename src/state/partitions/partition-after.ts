@@ -7,16 +7,21 @@ import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
 import { SAME_LEADER, SAME_STATE } from "../../protocol/partition-records.ts";
 import type { PartitionState } from "../model/metadata-view.ts";
 import type { PartitionChange } from "./partition-change.ts";
+import { type BrokerOf, historyAfter } from "./replica-history.ts";
 
-/** Omitted fields stay unchanged. The partition epoch always increases, the leader epoch when the record has a leader. */
+/**
+ * Omitted fields stay unchanged. The partition epoch always increases, the leader epoch when the record has a leader. Without
+ * `brokerOf`, no replica becomes emptied.
+ */
 export function partitionAfter(
   partition: PartitionState,
   record: PartitionChange["data"],
+  brokerOf: BrokerOf = () => null,
 ): PartitionState {
   const { leader = SAME_LEADER, leaderRecoveryState = SAME_STATE } = record;
   const named = leader !== SAME_LEADER;
   const replicas = record.replicas ?? partition.replicas;
-  return {
+  const after = {
     replicas,
     directories: directoriesOf(replicas, record.directories ?? partition.directories),
     isr: record.isr ?? partition.isr,
@@ -29,7 +34,10 @@ export function partitionAfter(
       leaderRecoveryState === SAME_STATE ? partition.leaderRecoveryState : leaderRecoveryState,
     leaderEpoch: partition.leaderEpoch + (named ? 1 : 0),
     partitionEpoch: partition.partitionEpoch + 1,
+    history: partition.history,
   };
+  after.history = historyAfter(partition, after, brokerOf);
+  return after;
 }
 
 /**

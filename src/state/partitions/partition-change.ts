@@ -4,9 +4,11 @@
  */
 
 import type { Uuid } from "../../base/uuid.ts";
+import { impliedCause } from "../../protocol/batch-cause.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { hashOrder } from "../java/hash-order.ts";
 import { LeaderRecoveryState, NO_LEADER, type PartitionState } from "../model/metadata-view.ts";
+import { awaitsSurvivor } from "../model/survivors.ts";
 import { type ElectionMode, electLeader } from "./leader-election.ts";
 
 export type PartitionChange = Extract<NewRecord, { type: "partitionChange" }>;
@@ -40,7 +42,13 @@ export interface ChangeRules {
   isAcceptable(replica: number): boolean;
   /** These brokers lead only if no other replica is eligible. */
   readonly lastResortIds?: readonly number[];
+  /** The partition whose history ranks the replicas. Undefined for Apache's rules. */
+  readonly ranking?: PartitionState | undefined;
+  /** The leader that an operator has chosen for an unclean election. */
+  readonly chosen?: number;
 }
+
+const EMPTIED_REPLICA = { reason: "emptied-replica" };
 
 /** Returns the record, or null when nothing changes. */
 export function partitionChange(
@@ -49,9 +57,17 @@ export function partitionChange(
   rules: ChangeRules,
 ): PartitionChange | null {
   const change: Change = { partitionId: target.partitionIndex, topicId: target.topicId };
-  const desired = completeReassignment(withTarget(partition, target));
+  const { ranking } = rules;
+  let desired = withTarget(partition, target);
+  // An emptied replica can still be in the ISR, and completing a reassignment to it would delete the survivors.
+  if (ranking === undefined || !awaitsSurvivor(ranking)) desired = completeReassignment(desired);
   const elr = targetElr(partition, desired.isr, target, rules);
   const elected = elect(partition, desired, elr, rules, change);
+  if (ranking !== undefined && change.isr) {
+    const completed = completeReassignment({ ...desired, isr: change.isr });
+    // After an unclean election of the only remaining replica, no later change of the ISR would complete the reassignment.
+    if (completed.replicas.length === 1) desired = completed;
+  }
   if (change.leader === undefined && !includesAll(desired.replicas, partition.replicas)) {
     // A new leader epoch lets producers and followers of a removed replica notice the removal.
     change.leader = partition.leader;
@@ -65,7 +81,8 @@ export function partitionChange(
     change.leaderRecoveryState = desired.leaderRecoveryState;
   }
   if (isEmpty(change)) return null;
-  return { type: "partitionChange", version: rules.recordVersion, data: change };
+  const record = { type: "partitionChange", version: rules.recordVersion, data: change } as const;
+  return elected.replacesEmptied ? { ...record, ...impliedCause(EMPTIED_REPLICA) } : record;
 }
 
 function isEmpty(change: Change): boolean {
@@ -130,16 +147,17 @@ function targetElr(
 interface AfterElection {
   readonly isr: readonly number[];
   readonly elr: readonly number[];
+  readonly replacesEmptied?: boolean | undefined;
 }
 
 function elect(
   partition: PartitionState,
   { replicas, isr }: Desired,
   elr: readonly number[],
-  { mode, elrEnabled, isAcceptable, lastResortIds = [] }: ChangeRules,
+  { mode, elrEnabled, isAcceptable, lastResortIds = [], ranking, chosen }: ChangeRules,
   change: Change,
 ): AfterElection {
-  const { leader, unclean } = electLeader({
+  const election = {
     mode,
     replicas,
     isr,
@@ -149,14 +167,17 @@ function elect(
     elrEnabled,
     isAcceptable,
     lastResortIds,
-  });
+    ranking,
+  };
+  const { leader, unclean, replacesEmptied } =
+    chosen === undefined ? electLeader(election) : { leader: chosen, unclean: true };
   if (leader === partition.leader) return { isr, elr };
   change.leader = leader;
   if (unclean) {
     change.isr = [leader];
     const { RECOVERING } = LeaderRecoveryState;
     if (partition.leaderRecoveryState !== RECOVERING) change.leaderRecoveryState = RECOVERING;
-    return { isr: [leader], elr: [] };
+    return { isr: [leader], elr: [], replacesEmptied };
   }
   if (!elr.includes(leader)) return { isr, elr };
   return { isr: [leader], elr: elr.filter((id) => id !== leader) };

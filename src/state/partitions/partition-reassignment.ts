@@ -1,6 +1,7 @@
 /** Reassignment of partitions (KIP-455): the replica lists of a new and of a cancelled reassignment. */
 
 import type { PartitionState } from "../model/metadata-view.ts";
+import { ranked } from "../model/survivors.ts";
 import type { PartitionTarget } from "./partition-change.ts";
 
 type ReplicaTarget = Pick<
@@ -31,20 +32,22 @@ export function reassignmentTo(
 
 interface Revert {
   readonly target: ReplicaTarget;
-  /** True when none of the original replicas is in sync, so that the first one is elected uncleanly. */
+  /** True when none of the original replicas is in sync, so that the best one is elected uncleanly. */
   readonly unclean: boolean;
 }
 
-/** The target of a cancellation: the replicas before the reassignment; null when none would remain. */
-export function reassignmentRevert({
-  replicas,
-  isr,
-  addingReplicas,
-}: PartitionState): Revert | null {
+/**
+ * The target of a cancellation: the replicas before the reassignment; null when none would remain. `ranking` is that of
+ * `ChangeRules`.
+ */
+export function reassignmentRevert(
+  { replicas, isr, addingReplicas }: PartitionState,
+  ranking?: PartitionState,
+): Revert | null {
   const remains = (replica: number): boolean => !addingReplicas.includes(replica);
   const remaining = replicas.filter(remains);
   const inSync = isr.filter(remains);
-  const [first] = remaining;
+  const [first] = ranking === undefined ? remaining : ranked(ranking, remaining);
   const unclean = inSync.length === 0;
   if (unclean && first === undefined) return null;
   return {

@@ -15,6 +15,7 @@ import { IndexEdits } from "../table/index-edits.ts";
 import { PageEdits } from "../table/page-edits.ts";
 import { brokersOf, hasFormerReplica, hasMark, marksOf } from "../table/partition-mark.ts";
 import type { RowEdits } from "../table/row-edits.ts";
+import { brokerRow } from "../table/rows/broker-row.ts";
 import { firstPagesRow, topicIdsIn } from "../table/rows/first-pages.ts";
 import {
   PARTITIONS_PER_PAGE,
@@ -77,6 +78,7 @@ export class PartitionWriter {
   readonly #addedPartitions = new Map<Uuid, number>();
   /** The changes of the cluster counts by this batch. */
   readonly counts = new CountChanges();
+  readonly #brokerOf = (brokerId: number) => this.#edits.get(RowKeys.broker(brokerId), brokerRow);
 
   constructor(edits: RowEdits) {
     this.#edits = edits;
@@ -144,8 +146,8 @@ export class PartitionWriter {
     this.#edits.remove(RowKeys.topicByName(name), topicRow);
   }
 
-  /** Adds or replaces a partition: a PartitionRecord contains all of its fields. */
-  putPartition(record: PartitionRecord): void {
+  /** Adds or replaces a partition: a PartitionRecord contains all of its fields. Only a snapshot has a history. */
+  putPartition(record: PartitionRecord & Pick<PartitionState, "history">): void {
     const { topicId, partitionId } = record;
     const newTopic = this.#newTopics.get(topicId);
     const known = newTopic !== undefined || this.#topic(topicId) !== null;
@@ -168,6 +170,7 @@ export class PartitionWriter {
       leaderRecoveryState: record.leaderRecoveryState,
       leaderEpoch: record.leaderEpoch,
       partitionEpoch: record.partitionEpoch,
+      history: record.history,
     };
     open.content[position] = partition;
     this.counts.changePartition(before, partition, record);
@@ -181,7 +184,7 @@ export class PartitionWriter {
     const partition = open.content[position] ?? null;
     if (partition === null)
       throw new AssertionError(`Cannot change ${topicId}-${partitionId}: unknown`);
-    const changed = partitionAfter(partition, record);
+    const changed = partitionAfter(partition, record, this.#brokerOf);
     open.content[position] = changed;
     this.counts.changePartition(partition, changed, record);
     if (record.replicas !== null || hasFormerReplica(partition) || hasFormerReplica(changed)) {

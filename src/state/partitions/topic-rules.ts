@@ -5,6 +5,7 @@ import { effectiveTopicConfig } from "../configs/effective-config.ts";
 import { ELR_FEATURE } from "../features/features.ts";
 import { partitionChangeRecordVersion } from "../features/metadata-version.ts";
 import { ConfigResource, type MetadataView, type PartitionState } from "../model/metadata-view.ts";
+import { electsSurvivors } from "../model/survivors.ts";
 import { isActive, isDirectoryOnline, maintenanceIds } from "./leader-election.ts";
 import type { ChangeRules } from "./partition-change.ts";
 
@@ -22,6 +23,7 @@ export class TopicRuleCache {
   readonly #view: MetadataView;
   readonly #elrEnabled: boolean;
   readonly #recordVersion: number;
+  readonly #electsSurvivors: boolean;
   #last: { readonly topicId: Uuid; readonly rules: TopicRules } | null = null;
   /** The rules of topics without configs, by replication factor. */
   readonly #defaults: TopicRules[] = [];
@@ -30,6 +32,7 @@ export class TopicRuleCache {
     this.#view = view;
     this.#elrEnabled = view.featureLevel(ELR_FEATURE) > 0;
     this.#recordVersion = partitionChangeRecordVersion(view.metadataVersion());
+    this.#electsSurvivors = electsSurvivors(view.node);
   }
 
   rulesOf(topicId: Uuid): TopicRules {
@@ -55,6 +58,7 @@ export class TopicRuleCache {
       minInsyncReplicas: rules.minInsyncReplicas,
       recordVersion: rules.recordVersion,
       lastResortIds: maintenanceIds(view),
+      ranking: this.#electsSurvivors ? partition : undefined,
       isAcceptable: (replica) =>
         replica !== assumedInactive &&
         (replica === assumedActive || isActive(view, replica)) &&

@@ -16,7 +16,7 @@ import {
 } from "../model/metadata-view.ts";
 import { Counts } from "./distribution.ts";
 import { Cost, type Effort } from "./effort.ts";
-import { type BlockedPartition, type Goal, MAX_LISTED_BLOCKED } from "./plan.ts";
+import { type BlockedPartition, type Goal, LEADERLESS, MAX_LISTED_BLOCKED } from "./plan.ts";
 import { finalReplicas, rackViolationTest } from "./rack-spread.ts";
 import { NO_BROKER, ReplicaTable, Role } from "./replica-table.ts";
 
@@ -160,11 +160,7 @@ function countsAsInSync({ isr, addingReplicas }: PartitionState, brokerId: numbe
 }
 
 function blockerOf(partition: PartitionState, size: number): Blocker | null {
-  if (partition.leader === NO_LEADER) {
-    const message =
-      "The partition has no leader, so its replicas cannot change. Start a broker that has its data, or run an unclean election.";
-    return { reason: "no-leader", message };
-  }
+  if (partition.leader === NO_LEADER) return { reason: "no-leader", message: LEADERLESS };
   const ids = finalReplicas(partition);
   if (size >= ids.length) return null;
   const lagging = ids.filter((id) => !countsAsInSync(partition, id));

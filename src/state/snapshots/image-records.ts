@@ -152,7 +152,11 @@ function* recordsOfPage(
 ): Generator<Uint8Array> {
   if (content.topic !== null)
     yield encodeRecord({ type: "topic", version: 0, data: { name: content.topic.name, topicId } });
-  for (const at of partitionsOn(content, topicId, page)) yield partitionRecord(at, version);
+  for (const at of partitionsOn(content, topicId, page)) {
+    yield partitionRecord(at, version);
+    const { history } = at.partition;
+    if (history !== undefined) yield encodeDetails({ history });
+  }
 }
 
 function partitionRecord(

@@ -10,7 +10,7 @@ import { type Batch, readRecords } from "../../protocol/record-batch.ts";
 import { applyingSteps } from "../metadata-writer.ts";
 import { RowEdits } from "../table/row-edits.ts";
 import type { VersionedStore } from "../table/versioned-store.ts";
-import { applyDetails, decodeDetails, type RecordDetails } from "./record-details.ts";
+import { applyDetails, decodeDetails, type RecordDetails, withHistory } from "./record-details.ts";
 
 interface Entry {
   readonly record: MetadataRecord;
@@ -66,7 +66,8 @@ function* loading(
 }
 
 function* applying(store: VersionedStore, part: readonly Entry[], lastOffset: number): Steps<void> {
-  yield* applyingSteps(store, { lastOffset, records: part.map(({ record }) => record) });
+  const records = part.map(({ record, details }) => withHistory(record, details));
+  yield* applyingSteps(store, { lastOffset, records });
   const edits = new RowEdits(store, lastOffset);
   for (const { record, details } of part) applyDetails(edits, record, details);
   edits.flush();

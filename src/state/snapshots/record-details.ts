@@ -1,13 +1,22 @@
 /**
  * State that follows from the history of the log, and that Kafka's records in a snapshot cannot express. It is stored in a
- * tagged field of a NoOpRecord directly after the record of its broker or config. Other readers skip it (KIP-482).
+ * tagged field of a NoOpRecord directly after the record of its broker, config or partition. Other readers skip it (KIP-482).
  */
 
 import { present } from "../../base/assert.ts";
 import { concatBytes } from "../../base/concat-bytes.ts";
 import { decode, encode } from "../../protocol/codec.ts";
 import { encodeRecord, type MetadataRecord } from "../../protocol/metadata-record.ts";
-import { array, type Decoded, type Init, int64, schema } from "../../protocol/schema/schema.ts";
+import {
+  array,
+  bool,
+  type Decoded,
+  type Init,
+  int32,
+  int64,
+  schema,
+  uuid,
+} from "../../protocol/schema/schema.ts";
 import type { RowEdits } from "../table/row-edits.ts";
 import { brokerRow } from "../table/rows/broker-row.ts";
 import { RowKeys } from "../table/rows/row-key.ts";
@@ -15,9 +24,20 @@ import { configRow } from "../table/rows/small-rows.ts";
 
 const NO_OP_VERSION = 0;
 const DETAILS = schema("NoOpRecord", "0", "0+", {
-  /** The offset in the log at which the broker registered or the config was set; 0 in a NoOpRecord without details. */
+  /** The offset in the log at which the broker registered or the config was set; 0 for a partition. */
   offset: int64("0+", { tag: 1100 }),
   failedLogDirs: array("0+", "uuid", { tag: 1101 }),
+  /** See `ReplicaHistory`. */
+  history: array(
+    "0+",
+    {
+      brokerId: int32("0+"),
+      leftIsrEpoch: int32("0+"),
+      dataDirectory: uuid("0+"),
+      isEmptied: bool("0+"),
+    },
+    { tag: 1102 },
+  ),
 });
 
 export type RecordDetails = Decoded<typeof DETAILS>;
@@ -33,7 +53,14 @@ export function encodeDetails(details: Init<typeof DETAILS>): Uint8Array {
 /** The details in the value of a NoOpRecord, or null. */
 export function decodeDetails(value: Uint8Array): RecordDetails | null {
   const details = decode(DETAILS, NO_OP_VERSION, value.subarray(FRAME.length));
-  return details.offset === 0n ? null : details;
+  return details.offset === 0n && details.history.length === 0 ? null : details;
+}
+
+/** A record of a snapshot as it is applied. The history of a partition decides its marks, so it cannot be added afterwards. */
+export function withHistory(record: MetadataRecord, details: RecordDetails | null): MetadataRecord {
+  if (record.type !== "partition" || details === null) return record;
+  const data = { ...record.data, history: details.history };
+  return { ...record, data };
 }
 
 /** Completes the row of a record that was applied from a snapshot. */

@@ -14,7 +14,7 @@ import { METADATA_FEATURE } from "../features/metadata-version.ts";
 import { MetadataReader } from "../table/metadata-reader.ts";
 import { rowsIn, windowsOf } from "../table/row-scans.ts";
 import { topicIdsIn } from "../table/rows/first-pages.ts";
-import { type KeyRange, KeyRanges, pageOfIndexKey } from "../table/rows/row-key.ts";
+import { type KeyRange, KeyRanges, PageIndexes, pageOfIndexKey } from "../table/rows/row-key.ts";
 import type { Row, VersionedStore } from "../table/versioned-store.ts";
 import { imageRecords } from "./image-records.ts";
 
@@ -75,7 +75,7 @@ function* recordsIn(batches: Iterable<Batch>): Entries {
 
 /**
  * Removes the fields in which intact voters can differ. The epoch of a stored response is an estimate once the log is cleaned.
- * The snapshots of Apache's controllers lack the details of brokers and configs (`record-details.ts`).
+ * The snapshots of Apache's controllers lack the details of brokers, configs and partitions (`record-details.ts`).
  */
 function* withoutHistory(records: Entries): Entries {
   for (const value of records) {
@@ -120,6 +120,8 @@ function* indexEntries(store: VersionedStore, offset: number): Entries {
 
 /** A list of first pages has its topics in the order of their addition, each with the offset of that addition. */
 function indexedPages({ key, value }: Row): Uint8Array[] {
+  // This mark follows from the history of the replicas, in which intact voters can differ.
+  if (key.startsWith(PageIndexes.ofMark("awaiting-survivor"))) return [];
   if (pageOfIndexKey(key).page > 0) return [encodeUtf8(key)];
   return topicIdsIn(value, key).map((topicId) => encodeUtf8(`${key}/${topicId}`));
 }

@@ -5,6 +5,7 @@
 
 import { BoundedCache } from "../../base/bounded-cache.ts";
 import { NO_LEADER, type PartitionMark, type PartitionState } from "../model/metadata-view.ts";
+import { awaitsSurvivor } from "../model/survivors.ts";
 
 const electableMarks = new BoundedCache<number, PartitionMark>(1024);
 
@@ -22,6 +23,7 @@ function addMarks(marks: PartitionMark[], partition: PartitionState): void {
   if (isUnderReplicated(partition)) marks.push("under-replicated");
   if (leader === NO_LEADER) {
     marks.push("leaderless");
+    if (awaitsSurvivor(partition)) marks.push("awaiting-survivor");
     const eligible = isr.length > 0 ? isr : elr;
     const candidates =
       eligible.length > 0 ? eligible : lastKnownElr.filter((id) => id !== NO_LEADER);

@@ -2,6 +2,7 @@
 
 import * as v from "valibot";
 import { SeededMap } from "../../../src/base/seeded-keys.ts";
+import { DISK_PROBLEMS } from "../../../src/state/partitions/replica-problems.ts";
 import { type ClusterCounts, sumCounts } from "../../../src/state/table/cluster-counts.ts";
 import { notFound } from "../http/kafka-error.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
@@ -81,6 +82,7 @@ async function countByMinIsr(
 }
 
 const NO_REPLICAS = { replicas: 0, leaders: 0, preferred_leaders: 0, out_of_sync_replicas: 0 };
+type BrokerCounts = v.InferOutput<typeof RESTART_SCHEMAS.KafkaReplicaCounts>["brokers"][number];
 
 const getReplicaCounts = route({
   method: "GET",
@@ -97,7 +99,13 @@ const getReplicaCounts = route({
     const { broker_id: id = null } = call.query;
     const brokers = (await call.quorumClient.read({ what: "brokers" })).brokers
       .filter((broker) => id === null || broker.brokerId === id)
-      .map((broker) => ({ broker_id: broker.brokerId, rack: broker.rack, ...NO_REPLICAS }));
+      .map(
+        (broker): BrokerCounts => ({
+          broker_id: broker.brokerId,
+          rack: broker.rack,
+          ...NO_REPLICAS,
+        }),
+      );
     if (id !== null && brokers.length === 0) throw notFound(`Broker ${id} cannot be found.`);
     const byId = new SeededMap(brokers.map((broker) => [broker.broker_id, broker] as const));
     let rackViolations = 0;
@@ -111,6 +119,10 @@ const getReplicaCounts = route({
         sums.leaders += counts.leaders;
         sums.preferred_leaders += counts.preferredLeaders;
         sums.out_of_sync_replicas += counts.outOfSyncReplicas;
+        for (const problem of counts.diskProblems ? DISK_PROBLEMS : []) {
+          sums.disk_problems ??= { failed: 0, missing: 0, emptied: 0 };
+          sums.disk_problems[problem] += counts.diskProblems?.[problem] ?? 0;
+        }
       }
     }
     return call.ok({

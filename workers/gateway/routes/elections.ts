@@ -1,15 +1,17 @@
 /** The route that elects partition leaders. */
 
 import * as v from "valibot";
-import { requireNoError } from "../http/kafka-error.ts";
+import { MAX_CALL_ITEMS } from "../../../src/limits/call-input.ts";
+import { kafkaError, requireNoError } from "../http/kafka-error.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
-import { fields, int32, listOf, oneOf, text } from "../routing/input.ts";
+import { boolean, fields, int32, listOf, oneOf, text } from "../routing/input.ts";
 import { ALTER_CLUSTER, type Route, route } from "../routing/route.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
 import { resultJson, withoutDuplicatePartitions } from "./reassignments.ts";
 import { TIMEOUT_MS } from "./topics.ts";
 
 const ELECTION_TYPES = ["PREFERRED", "UNCLEAN"] as const;
+const INCOMPLETE_CHOICE = `leader_id needs the election_type UNCLEAN and a list of at most ${MAX_CALL_ITEMS} partitions, and accept_data_loss needs leader_id.`;
 
 const elect = route({
   method: "POST",
@@ -19,7 +21,7 @@ const elect = route({
   tag: "Partitions",
   summary: "Elect leaders",
   description:
-    "PREFERRED elects the preferred leader. UNCLEAN elects any active replica of a partition without a leader and may lose records. Without partitions, the election covers every partition that needs one.",
+    "PREFERRED elects the preferred leader. UNCLEAN elects the first active one of the candidates of a partition without a leader, and may lose records. Without partitions, the election covers every partition that needs one.",
   body: fields({
     election_type: oneOf(ELECTION_TYPES),
     partitions: v.optional(
@@ -31,6 +33,18 @@ const elect = route({
       ),
       null,
     ),
+    leader_id: v.optional(
+      v.pipe(int32, v.description("The broker to elect. Needs UNCLEAN and partitions.")),
+    ),
+    accept_data_loss: v.optional(
+      v.pipe(
+        boolean,
+        v.description(
+          "Allows a leader_id whose replica was emptied, or that has no replica if no other one is available. The partition restarts empty, and returning replicas discard their records.",
+        ),
+      ),
+      false,
+    ),
   }),
   responses: {
     200: {
@@ -40,7 +54,29 @@ const elect = route({
   },
   permission: ALTER_CLUSTER,
   async handle(call) {
-    const { election_type: type, partitions } = call.body;
+    const { election_type: type, partitions, leader_id: leaderId } = call.body;
+    const { accept_data_loss: acceptsDataLoss } = call.body;
+    if (leaderId !== undefined || acceptsDataLoss) {
+      if (
+        leaderId === undefined ||
+        type !== "UNCLEAN" ||
+        !partitions ||
+        partitions.length > MAX_CALL_ITEMS
+      )
+        throw kafkaError("INVALID_REQUEST", INCOMPLETE_CHOICE);
+      const named = partitions.map((one) => ({
+        topic: one.topic_name,
+        partitionIndex: one.partition_id,
+      }));
+      const choice = { leaderId, acceptsDataLoss, partitions: named };
+      const { results } = await call.quorumClient.call("choose-leader", { choice });
+      const data = results.map(({ topic, partitionIndex, errorCode, errorMessage }) => ({
+        topic_name: topic,
+        partition_id: partitionIndex,
+        ...resultJson(errorCode, errorMessage),
+      }));
+      return call.ok(call.links.list("KafkaElectionResultList", [], "elections", data));
+    }
     const byTopic =
       partitions === null ? null : Map.groupBy(partitions, (entries) => entries.topic_name);
     const topicPartitions =

@@ -155,6 +155,7 @@ export function bareBroker(broker: BrokerState) {
     listeners: listenersJson(broker.endpoints),
     features: featuresJson(broker.features),
     log_dirs: broker.logDirs,
+    ...(broker.failedLogDirs.length > 0 && { failed_log_dirs: broker.failedLogDirs }),
   };
 }
 
@@ -222,6 +223,16 @@ export function partitionJson(
     elr: state.elr,
     adding_replicas: state.addingReplicas,
     removing_replicas: state.removingReplicas,
+    disk_problems: state.diskProblems?.map((one) => ({
+      broker_id: one.brokerId,
+      problem: one.problem,
+    })),
+    candidates: state.candidates?.map((one) => ({
+      broker_id: one.brokerId,
+      is_active: one.isActive,
+      is_awaited: one.isAwaited,
+      left_isr_epoch: one.leftIsrEpoch || null,
+    })),
   };
 }
 

@@ -97,6 +97,14 @@ const KafkaBroker = item("KafkaBroker", {
     ),
   ),
   log_dirs: v.array(v.string()),
+  failed_log_dirs: v.optional(
+    v.pipe(
+      v.array(v.string()),
+      v.description(
+        "The directories that the broker has reported as offline since its registration. Absent if there are none.",
+      ),
+    ),
+  ),
   configs: related,
   partition_replicas: related,
 });

@@ -60,6 +60,12 @@ const MetadataItem = v.variant("type", [
     isr: ids,
     elr: ids,
     last_known_elr: ids,
+    emptied_replicas: v.optional(
+      v.pipe(
+        ids,
+        v.description("The replicas that have lost their disks. Absent if there are none."),
+      ),
+    ),
     adding_replicas: ids,
     removing_replicas: ids,
     leader_id: int,

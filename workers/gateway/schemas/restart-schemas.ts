@@ -69,6 +69,14 @@ export const RESTART_SCHEMAS = {
           leaders: count,
           preferred_leaders: count,
           out_of_sync_replicas: count,
+          disk_problems: v.optional(
+            v.pipe(
+              v.strictObject({ failed: count, missing: count, emptied: count }),
+              v.description(
+                "The numbers of replicas with each of the disk_problems of a partition. Absent if there are none.",
+              ),
+            ),
+          ),
         }),
       ),
       v.description("The registered brokers, by id."),

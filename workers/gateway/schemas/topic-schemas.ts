@@ -1,6 +1,7 @@
 /** Response schemas of topics, partitions, replicas, reassignments and configs. */
 
 import * as v from "valibot";
+import { DISK_PROBLEMS } from "../../../src/state/partitions/replica-problems.ts";
 import { authorizedOperations, count, ids, int, item, list, related } from "./common-schemas.ts";
 
 const KafkaTopic = item("KafkaTopic", {
@@ -25,6 +26,20 @@ const KafkaTopic = item("KafkaTopic", {
   partition_reassignments: related,
   authorized_operations: v.optional(authorizedOperations),
 });
+const Candidate = v.strictObject({
+  broker_id: int,
+  is_active: v.boolean(),
+  is_awaited: v.pipe(
+    v.boolean(),
+    v.description("Whether the controller elects this replica by itself once it is available."),
+  ),
+  left_isr_epoch: v.pipe(
+    v.nullable(int),
+    v.description(
+      "The partition epoch at which the replica left the ISR. Null if it is in the ISR, never was, or that is unknown.",
+    ),
+  ),
+});
 const KafkaPartition = item("KafkaPartition", {
   topic_name: v.string(),
   partition_id: int,
@@ -47,6 +62,22 @@ const KafkaPartition = item("KafkaPartition", {
   elr: ids,
   adding_replicas: ids,
   removing_replicas: ids,
+  disk_problems: v.optional(
+    v.pipe(
+      v.array(v.strictObject({ broker_id: int, problem: v.picklist(DISK_PROBLEMS) })),
+      v.description(
+        "Absent if no replica has one. failed: the broker has reported the directory of the replica as offline. missing: the broker has registered without it. emptied: the broker has then created the replica in another directory, and it has not been in sync since.",
+      ),
+    ),
+  ),
+  candidates: v.optional(
+    v.pipe(
+      v.array(Candidate),
+      v.description(
+        "Only without a leader: the replicas in the order of an unclean election, the probably most complete one first.",
+      ),
+    ),
+  ),
 });
 const KafkaReplica = item("KafkaReplica", {
   topic_name: v.string(),

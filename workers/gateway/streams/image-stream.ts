@@ -88,6 +88,7 @@ export function itemJson(item: ImageItem) {
 
 function partitionJson(item: Extract<ImageItem, { kind: "partition" }>) {
   const { partition } = item;
+  const emptied = partition.history?.flatMap((one) => (one.isEmptied ? one.brokerId : [])) ?? [];
   return {
     type: "PARTITION" as const,
     topic_name: item.topic,
@@ -97,6 +98,7 @@ function partitionJson(item: Extract<ImageItem, { kind: "partition" }>) {
     isr: partition.isr,
     elr: partition.elr,
     last_known_elr: partition.lastKnownElr,
+    ...(emptied.length > 0 && { emptied_replicas: emptied }),
     adding_replicas: partition.addingReplicas,
     removing_replicas: partition.removingReplicas,
     leader_id: partition.leader,

@@ -51,6 +51,10 @@ export const CLUSTER_PROPERTIES = {
     min: 1,
     doc: "How often the controller tries an unclean election for offline partitions whose topic allows it.",
   },
+  "quorate.survivor.election.enable": {
+    byDefault: true,
+    doc: "Whether [a replica that has lost its disk](../operating/broker-failures.md#a-lost-disk) is kept from leading while another replica has data, and unclean elections prefer the replica that left the ISR last. With `false`, elections follow Kafka's rules.",
+  },
   "metadata.max.idle.interval.ms": {
     byDefault: 0,
     min: 0,

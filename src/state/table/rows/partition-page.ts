@@ -11,8 +11,8 @@ import { assert } from "../../../base/assert.ts";
 import { ByteReader } from "../../../base/byte-reader.ts";
 import { type ByteWriter, encodeBytes } from "../../../base/byte-writer.ts";
 import { exactArray } from "../../../base/exact-array.ts";
-import type { Uuid } from "../../../base/uuid.ts";
-import type { PartitionAt, PartitionState } from "../../model/metadata-view.ts";
+import { type Uuid, ZERO_UUID } from "../../../base/uuid.ts";
+import type { PartitionAt, PartitionState, ReplicaHistory } from "../../model/metadata-view.ts";
 import type { RowFormat } from "./row-format.ts";
 
 export const PARTITIONS_PER_PAGE = 128;
@@ -62,6 +62,8 @@ const REMOVING = 8;
 const ADDING = 16;
 const RECOVERING = 32;
 const ABSENT = 64;
+/** The highest bit of a signed byte. */
+const HISTORY = -128;
 
 export const partitionPage: RowFormat<PartitionPage> = {
   encode({ topic, partitions }) {
@@ -173,14 +175,15 @@ function writePartition(
   positions: ReadonlyMap<Uuid, number>,
 ): void {
   const { replicas, directories, isr, elr, lastKnownElr } = partition;
-  const { removingReplicas, addingReplicas, leaderRecoveryState } = partition;
+  const { removingReplicas, addingReplicas, leaderRecoveryState, history } = partition;
   const flags =
     (equalIds(isr, replicas) ? 0 : ISR_IS_NOT_REPLICAS) |
     (elr.length > 0 ? ELR : 0) |
     (lastKnownElr.length > 0 ? LAST_KNOWN_ELR : 0) |
     (removingReplicas.length > 0 ? REMOVING : 0) |
     (addingReplicas.length > 0 ? ADDING : 0) |
-    (leaderRecoveryState !== 0 ? RECOVERING : 0);
+    (leaderRecoveryState !== 0 ? RECOVERING : 0) |
+    (history !== undefined ? HISTORY : 0);
   writer.int8(flags);
   writeIds(writer, replicas);
   for (const directory of directories) writer.uvarint(positions.get(directory) ?? 0);
@@ -193,6 +196,31 @@ function writePartition(
   writer.uvarint(partition.leader + 1);
   writer.uvarint(partition.leaderEpoch);
   writer.uvarint(partition.partitionEpoch);
+  if (history !== undefined) writeHistory(writer, history);
+}
+
+const HAS_DIRECTORY = 1;
+const IS_EMPTIED = 2;
+
+function writeHistory(writer: ByteWriter, history: readonly ReplicaHistory[]): void {
+  writer.uvarint(history.length);
+  for (const { brokerId, leftIsrEpoch, dataDirectory, isEmptied } of history) {
+    const hasDirectory = dataDirectory !== ZERO_UUID;
+    writer.int8((hasDirectory ? HAS_DIRECTORY : 0) | (isEmptied ? IS_EMPTIED : 0));
+    writer.uvarint(brokerId);
+    writer.uvarint(leftIsrEpoch);
+    if (hasDirectory) writer.uuid(dataDirectory);
+  }
+}
+
+function readReplicaHistory(reader: ByteReader): ReplicaHistory {
+  const flags = reader.int8();
+  return {
+    brokerId: reader.uvarint(),
+    leftIsrEpoch: reader.uvarint(),
+    dataDirectory: flags & HAS_DIRECTORY ? reader.uuid() : ZERO_UUID,
+    isEmptied: (flags & IS_EMPTIED) !== 0,
+  };
 }
 
 const NO_IDS: readonly number[] = [];
@@ -213,6 +241,7 @@ function readPartition(reader: ByteReader, directories: readonly Uuid[]): Partit
     leader: reader.uvarint() - 1,
     leaderEpoch: reader.uvarint(),
     partitionEpoch: reader.uvarint(),
+    history: flags & HISTORY ? exactArray(reader.uvarint(), reader, readReplicaHistory) : undefined,
   };
 }
 

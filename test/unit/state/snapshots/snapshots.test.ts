@@ -159,7 +159,7 @@ test("the rows of a recorded log change only together with STATE_LAYOUT", () => 
       hash.update(key).update(value);
   }
   expect({ layout: STATE_LAYOUT, rows: hash.digest("hex").slice(0, 16) }).toEqual({
-    layout: 6,
-    rows: "6082dbc8a386ce32",
+    layout: 7,
+    rows: "64cb2394139bac40",
   });
 });

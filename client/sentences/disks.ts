@@ -1,0 +1,69 @@
+/** Failed and lost disks in words, for `quorate broker describe`, `why`, `doctor` and the console. */
+
+import type { KafkaBroker, KafkaPartition, KafkaReplicaCounts } from "../generated/types.ts";
+import { counted } from "./words.ts";
+
+type Problem = NonNullable<KafkaPartition["disk_problems"]>[number]["problem"];
+type Counts = KafkaReplicaCounts["brokers"][number];
+
+/** Continues "the replica is". */
+export const DISK_PROBLEM_TEXTS: Readonly<Record<Problem, string>> = {
+  failed: "in a failed log directory",
+  missing: "in a log directory that the broker no longer has",
+  emptied: "emptied by the loss of a disk",
+};
+
+const REMEDIES: Readonly<Record<Problem, string>> = {
+  failed: "Repair or replace the disk, and restart the broker.",
+  missing:
+    "Restart the broker with that directory. Otherwise the broker must assign each replica to another one, where it starts empty.",
+  emptied: "An emptied replica is copied again from the leader of its partition.",
+};
+
+/** One sentence for each replica with a problem. */
+export function replicaDiskSentences({
+  disk_problems: problems = [],
+}: Pick<KafkaPartition, "disk_problems">): string[] {
+  return problems.map(
+    ({ broker_id: id, problem }) =>
+      `The replica on broker ${id} is ${DISK_PROBLEM_TEXTS[problem]}. ${REMEDIES[problem]}`,
+  );
+}
+
+/** One line with a remedy for each problem of a broker. Without `counts`, only failed directories are known. */
+export function brokerDiskSentences(
+  { broker_id: id, failed_log_dirs: failed }: Pick<KafkaBroker, "broker_id" | "failed_log_dirs">,
+  counts: Pick<Counts, "disk_problems"> | undefined,
+): string[] {
+  return (["failed", "missing", "emptied"] as const).flatMap((problem) => {
+    const count = counts?.disk_problems?.[problem] ?? 0;
+    const names = problem === "failed" && failed ? ` (${failed.join(", ")})` : "";
+    const replicas = `${counted(count, "replica")} ${DISK_PROBLEM_TEXTS[problem]}`;
+    if (count === 0 && names === "") return [];
+    return `Broker ${id} has ${count > 0 ? replicas : "a failed log directory"}${names}. ${REMEDIES[problem]}`;
+  });
+}
+
+/** What an offline partition waits for, and the commands that end the wait. */
+export function offlineRemedy(
+  partition: Pick<KafkaPartition, "topic_name" | "partition_id" | "candidates" | "disk_problems">,
+): string {
+  const { candidates = [], disk_problems: problems = [] } = partition;
+  const problemOf = (id: number) => problems.find((one) => one.broker_id === id)?.problem;
+  const awaited = candidates
+    .filter((one) => one.is_awaited)
+    .map(({ broker_id: id }) => {
+      const isOnline = [undefined, "emptied"].includes(problemOf(id));
+      return `broker ${id} ${isOnline ? "returns" : "has the replica in an online log directory"}`;
+    });
+  // The controller replaces an emptied replica only when it could elect it, because the old disk may still return.
+  const [emptied] = candidates.filter((one) => problemOf(one.broker_id) === "emptied");
+  const isHeld = emptied && candidates.some((one) => one.is_awaited && one.is_active);
+  const command = `quorate election unclean ${partition.topic_name} ${partition.partition_id}`;
+  const condition =
+    isHeld && !emptied.is_active ? `broker ${emptied.broker_id} returns` : awaited.join(", or ");
+  return [
+    ...(condition === "" ? [] : [`The partition gets a leader when ${condition}.`]),
+    `\`${command}\` shows the other choices, which can lose records.`,
+  ].join(" ");
+}

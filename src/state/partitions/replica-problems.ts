@@ -1,0 +1,73 @@
+/** Describes for operators which replicas have lost their disks, and which ones an offline partition can get as its leader. */
+
+import { type MetadataView, NO_LEADER, type PartitionState } from "../model/metadata-view.ts";
+import {
+  awaitsSurvivor,
+  bestSurvivors,
+  electsSurvivors,
+  eligibleReplicas,
+  isEmptied,
+  leftIsrEpoch,
+  ranked,
+} from "../model/survivors.ts";
+import { isActive, isDirectoryOf, LOST_DIR } from "./leader-election.ts";
+
+/**
+ * - `failed`: the broker has reported the directory of the replica as offline.
+ * - `missing`: the broker has registered without that directory.
+ * - `emptied`: the broker has then created the replica in another directory, and it has not been in sync since.
+ */
+export const DISK_PROBLEMS = ["failed", "missing", "emptied"] as const;
+export type DiskProblem = (typeof DISK_PROBLEMS)[number];
+
+/** Null for a replica without a problem. */
+export function diskProblemOf(
+  view: MetadataView,
+  partition: PartitionState,
+  brokerId: number,
+): DiskProblem | null {
+  const broker = view.broker(brokerId);
+  const directory = partition.directories[partition.replicas.indexOf(brokerId)];
+  if (broker === null || directory === undefined || isDirectoryOf(broker, directory))
+    return isEmptied(partition, brokerId) ? "emptied" : null;
+  return directory === LOST_DIR || broker.failedLogDirs.includes(directory) ? "failed" : "missing";
+}
+
+export interface Candidate {
+  readonly brokerId: number;
+  readonly isActive: boolean;
+  /** The partition gets this leader without an operator, once the broker and the directory are available. */
+  readonly isAwaited: boolean;
+  /** See `leftIsrEpoch`. */
+  readonly leftIsrEpoch: number;
+}
+
+/** The replicas of a partition without a leader, in the order of an unclean election; undefined if it has a leader. */
+export function leaderCandidates(
+  view: MetadataView,
+  partition: PartitionState,
+): Candidate[] | undefined {
+  if (partition.leader !== NO_LEADER) return undefined;
+  const isRanked = electsSurvivors(view.node);
+  let awaited = eligibleReplicas(partition);
+  if (isRanked && awaitsSurvivor(partition)) {
+    const intact = awaited.filter((id) => !isEmptied(partition, id));
+    awaited = intact.length > 0 ? intact : bestSurvivors(partition);
+  }
+  return (isRanked ? ranked(partition) : partition.replicas).map((brokerId) => ({
+    brokerId,
+    isActive: isActive(view, brokerId),
+    isAwaited: awaited.includes(brokerId),
+    leftIsrEpoch: leftIsrEpoch(partition, brokerId),
+  }));
+}
+
+/** The first partition that awaits a survivor, such as "orders/0"; null for none. Without running brokers nothing is awaited. */
+export function firstAwaitingSurvivor(view: MetadataView): string | null {
+  if (view.markedCounts().offlinePartitions === 0 || !electsSurvivors(view.node)) return null;
+  if (view.brokers().every(({ fenced }) => fenced)) return null;
+  for (const at of view.searchMarked("awaiting-survivor")) {
+    if ("partition" in at) return `${view.topicById(at.topicId)?.name}/${at.partitionIndex}`;
+  }
+  return null;
+}
