@@ -16,7 +16,8 @@ import { planOf } from "./voters/voter-plan.ts";
 const USAGE = `usage: npm run sim -- [options], or npm run sim -- soak [options]
   --seed N        the seed to run (default 1); from 1000000 to 1999999 the voters change, from 2000000 to 2999999 they park,
                   from 3000000 to 3999999 a majority of them fails at once,
-                  from 5000000 to 5999999 brokers are fenced early or held
+                  from 5000000 to 5999999 brokers are fenced early or held,
+                  from 6000000 to 6999999 they return with new disks
   --seeds COUNT   number of seeds from there on (default 1)
   --plan FILE     the plan in this file instead of a seed
   --mutant NAME   run with this planted bug (test/sim/mutant)

@@ -106,6 +106,8 @@ export interface Plan {
   readonly parkIdleMs?: number;
   /** The hosts report that a crashed broker has closed its connections, and the run has the episodes of `fencing/`. */
   readonly reportsCrashes?: boolean;
+  /** A broker that is wiped returns with new log directories, and assigns its replicas to them. */
+  readonly replacesDisks?: boolean;
   readonly rates: Rates;
   readonly speeds: Speeds;
   /** By controller: initial clock skew. */

@@ -10,7 +10,8 @@ import type {
 /** All marks in a cluster with these brokers. */
 export function everyMark(brokerIds: readonly number[]): PartitionMark[] {
   const electable = brokerIds.map((id) => `electable-${id}` as const);
-  return ["reassigning", "leaderless", "imbalanced", "elr", "under-replicated", ...electable];
+  const marks = ["reassigning", "leaderless", "imbalanced", "elr", "under-replicated"] as const;
+  return [...marks, "awaiting-survivor", ...electable];
 }
 
 export function markedPartitions(

@@ -114,11 +114,27 @@ export class BrokerRequests {
     });
   }
 
+  /** Like a stock broker, creates the replicas that are in none of its directories. False if there are none. */
+  #assignHomeless(own: readonly PartitionAt[]): boolean {
+    const { id, epoch, logDirs } = this.#broker;
+    const topics = own.flatMap(({ topicId, partitionIndex, partition }) => {
+      const directory = partition.directories[partition.replicas.indexOf(id)];
+      const isHomeless = directory !== undefined && !logDirs.includes(directory);
+      return isHomeless ? { topicId, partitions: [{ partitionIndex }] } : [];
+    });
+    if (topics.length === 0) return false;
+    const directories = [{ id: logDirs[0] ?? "", topics }];
+    const request = { brokerId: id, brokerEpoch: epoch, directories };
+    this.#broker.call("assignReplicasToDirs", request, () => {});
+    return true;
+  }
+
   #assignDirs(): void {
     const { id, epoch, prng, image, logDirs } = this.#broker;
     const view = image.view();
     const own: PartitionAt[] = [];
     for (const at of view.partitionsOfBroker(id)) own.push(at);
+    if (this.#world.plan.replacesDisks && this.#assignHomeless(own)) return;
     const [at] = own.splice(prng.below(Math.max(1, own.length)), 1);
     if (at === undefined) return;
     const dir = logDirs[prng.below(logDirs.length)] ?? "";

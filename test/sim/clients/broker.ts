@@ -27,7 +27,7 @@ export class Broker {
   readonly #duties: BrokerRequests;
   #link: KafkaLink | null = null;
   #incarnationId = "";
-  readonly logDirs: readonly string[];
+  logDirs: readonly string[];
   /** -1 while it is not registered. */
   epoch = -1n;
   #previousEpoch = -1n;
@@ -71,6 +71,7 @@ export class Broker {
     if (!wipe) return;
     this.image.wipe();
     this.#previousEpoch = -1n;
+    if (this.#world.plan.replacesDisks) this.logDirs = this.logDirs.map(() => randomUuid(this.prng));
   }
 
   /** Starts a controlled shutdown, and restarts `downMs` after the controller has granted it. */

@@ -1,5 +1,6 @@
 /** All planted bugs. */
 
+import { withReplacedDisks } from "../disks/disk-plan.ts";
 import { withFencingRules } from "../fencing/fencing-plan.ts";
 import { withParking } from "../parking/parking-plan.ts";
 import type { Plan } from "../plan.ts";
@@ -7,6 +8,7 @@ import { withVoterChanges } from "../voters/voter-plan.ts";
 import { ADMINISTRATION_MUTANTS } from "./administration.ts";
 import { ATTACK_MUTANTS } from "./attacks.ts";
 import { DAMAGE_MUTANTS } from "./damage.ts";
+import { DISK_MUTANTS } from "./disks.ts";
 import { DOUBLE_FAULT_MUTANTS } from "./double-faults.ts";
 import { ELECTION_MUTANTS } from "./elections.ts";
 import { FENCING_MUTANTS } from "./fencing.ts";
@@ -30,6 +32,7 @@ export const everyMutant: readonly Mutant[] = [
   ...PARKING_MUTANTS.map((mutant) => ({ ...mutant, favour: withParking })),
   ...FENCING_MUTANTS.map((mutant) => ({ ...mutant, favour: withFencingRules })),
   ...METADATA_MUTANTS,
+  ...DISK_MUTANTS.map((mutant) => ({ ...mutant, favour: withReplacedDisks })),
   ...OPERATION_MUTANTS.map((mutant) => ({ ...mutant, favour: withOperations })),
   ...IDEMPOTENCY_MUTANTS.map((mutant) => ({ ...mutant, needsIdempotencyKeys: true })),
   ...WRITE_BEHIND_MUTANTS.map((mutant) => ({ ...mutant, needsWriteBehind: true })),

@@ -6,6 +6,7 @@ import {
   doubleFaultPlanOf,
   FIRST_DOUBLE_FAULT_SEED,
 } from "../damage/double-fault-plan.ts";
+import { DISK_SEEDS, diskPlanOf, FIRST_DISK_SEED } from "../disks/disk-plan.ts";
 import { FENCING_SEEDS, FIRST_FENCING_SEED, fencingPlanOf } from "../fencing/fencing-plan.ts";
 import { FIRST_PARKING_SEED, PARKING_SEEDS, parkingPlanOf } from "../parking/parking-plan.ts";
 import { pick } from "../pick.ts";
@@ -20,6 +21,7 @@ const VOTER_PLAN_STREAM = 13;
 export function planOf(seed: number): Plan {
   if (seed >= FIRST_FENCING_SEED && seed < FIRST_FENCING_SEED + FENCING_SEEDS)
     return fencingPlanOf(seed);
+  if (seed >= FIRST_DISK_SEED && seed < FIRST_DISK_SEED + DISK_SEEDS) return diskPlanOf(seed);
   if (seed >= FIRST_PARKING_SEED && seed < FIRST_PARKING_SEED + PARKING_SEEDS)
     return parkingPlanOf(seed);
   if (seed >= FIRST_DOUBLE_FAULT_SEED && seed < FIRST_DOUBLE_FAULT_SEED + DOUBLE_FAULT_SEEDS)

@@ -20,10 +20,14 @@ function marksOf(partition: PartitionState): PartitionMark[] {
   if (elr.length + lastKnownElr.length > 0) marks.push("elr");
   if (leader >= 0 && isr.length + addingReplicas.length < replicas.length)
     marks.push("under-replicated");
+  const isEmptied = (id: number) =>
+    partition.history?.find(({ brokerId }) => brokerId === id)?.isEmptied === true;
   const electable =
     leader < 0
       ? ([isr, elr].find((ids) => ids.length > 0) ?? lastKnownElr.filter((id) => id >= 0))
       : isr.filter((id) => id === replicas[0] && id !== leader);
+  if (leader < 0 && electable.some(isEmptied) && !replicas.every(isEmptied))
+    marks.push("awaiting-survivor");
   return [...marks, ...electable.map((id) => `electable-${id}` as const)];
 }
 

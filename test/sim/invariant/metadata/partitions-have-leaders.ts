@@ -1,14 +1,16 @@
 /**
  * At the end every partition that can have a leader has one: the preferred leader if it is in the ISR and leaders are
- * balanced (KIP-460, KIP-966).
+ * balanced (KIP-460, KIP-966), and the best survivor in place of an emptied replica.
  */
 
 import {
+  type CommittedEntry,
   type FinalPartition,
   type FinalWorld,
   type Invariant,
   InvariantBroken,
 } from "../../world/observation.ts";
+import { needsSurvivor, ReplicaDisks } from "../../world/replica-disks.ts";
 
 const NONE = -1;
 /** Time to commit a batch. */
@@ -16,11 +18,16 @@ const MARGIN_MS = 500;
 
 export class PartitionsHaveLeaders implements Invariant {
   readonly name = "partitions-have-leaders";
+  readonly #disks = new ReplicaDisks();
+
+  onCommitted(entry: CommittedEntry): void {
+    this.#disks.apply(entry);
+  }
 
   onEnd({ partitions, leader }: FinalWorld): void {
     for (const partition of partitions) {
-      const { leader: leaderId, isr, elr, able } = partition;
-      const candidate = (isr.length > 0 ? isr : elr).find((id) => able.includes(id));
+      const { leader: leaderId, able } = partition;
+      const candidate = this.#candidates(partition).find((id) => able.includes(id));
       if (leaderId === NONE && candidate !== undefined) {
         this.#fail(partition, `has no leader, and ${candidate} could be`);
       }
@@ -34,6 +41,15 @@ export class PartitionsHaveLeaders implements Invariant {
       if (leaderId === preferred || !isr.includes(preferred) || !able.includes(preferred)) continue;
       this.#fail(partition, `is led by ${leaderId}, and ${preferred} is in sync`);
     }
+  }
+
+  #candidates({ topicId, partitionIndex, isr, elr, able }: FinalPartition): readonly number[] {
+    const eligible = isr.length > 0 ? isr : elr;
+    const standing = this.#disks.standing(topicId, partitionIndex);
+    if (standing === null || standing.survivors.length === 0) return eligible;
+    const isReplaced = needsSurvivor(standing) && eligible.some((id) => able.includes(id));
+    if (isReplaced) return standing.survivors[0] ?? [];
+    return eligible.filter((id) => !standing.emptied.includes(id));
   }
 
   #fail({ topicId, partitionIndex }: FinalPartition, fact: string): never {
