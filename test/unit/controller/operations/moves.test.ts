@@ -67,7 +67,7 @@ test.each([
   [
     11,
     { wantFence: true },
-    "The partition has no leader. Start a broker that has an in-sync replica. If none will return, run an unclean election, which can lose messages.",
+    "The partition has no leader. Start a broker that has an in-sync replica. If none will return, run `quorate election unclean <topic> <partition>`, which can lose messages. If all replicas are gone, the messages are lost: add `--leader <id> --accept data-loss` to restart the partition empty, or delete the topic.",
   ],
 ])("after broker %i has sent %j, one move is blocked and the other starts", (id, beat, reason) => {
   const moving = new MovingCluster([[11], [12]]);
