@@ -81,6 +81,8 @@ describe.each(CASES)("brokers $version, ELR $elr", ({ version, elr, orders }) =>
       await expect
         .poll(partition, POLL)
         .toMatchObject({ leader_id: -1, elr: elr ? [leader.nodeId] : [] });
+      // The new disk gets this snapshot, which has the history of the replicas.
+      await cluster.client.snapshots.create();
 
       for (const name of order.split(" ")) {
         const broker = { leader, stale, best }[name]!;

@@ -106,7 +106,7 @@ export interface Plan {
   readonly parkIdleMs?: number;
   /** The hosts report that a crashed broker has closed its connections, and the run has the episodes of `fencing/`. */
   readonly reportsCrashes?: boolean;
-  /** A broker that is wiped returns with new log directories, and assigns its replicas to them. */
+  /** A broker that is wiped, and some that shut down, return with new log directories, and assign their replicas to them. */
   readonly replacesDisks?: boolean;
   readonly rates: Rates;
   readonly speeds: Speeds;

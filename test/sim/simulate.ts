@@ -89,6 +89,7 @@ function runFaulty(world: World): void {
   scheduler.after(1000, () => world.watcher.start());
   world.lateRetries.start();
   world.mover.start();
+  world.diskOperator.start();
   world.voterAdministrator.start();
   world.lulls.start();
   for (const fault of plan.faults) {

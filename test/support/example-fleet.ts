@@ -116,6 +116,14 @@ export class ExampleFleet {
     }
   }
 
+  /** Has each partition acknowledge a message that `verify` does not expect. */
+  async writeLosable(id: number): Promise<void> {
+    const count = this.#acknowledged.length;
+    for (const partition of PARTITIONS)
+      await this.#expect.poll(() => this.write(id, partition), PATIENCE).toBe(true);
+    this.#acknowledged.length = count;
+  }
+
   /** Writes to each partition through all brokers in turn, until `stopWriting`. */
   startWriting(): void {
     this.#isWriting = true;

@@ -57,7 +57,7 @@ export class BrokerRequests {
       if (leader === id && (!this.#world.isOver || isr.length < replicas.length)) led.push(at);
     }
     prng.shuffle(led);
-    return led.slice(0, MAX_PARTITIONS);
+    return this.#world.plan.replacesDisks ? led : led.slice(0, MAX_PARTITIONS);
   }
 
   #alterPartitions(): void {
@@ -67,11 +67,13 @@ export class BrokerRequests {
     const view = image.view();
     // Some requests are invalid.
     const invalidKind = prng.below(30);
+    // The loss of a disk matters most when the leader is alone in the ISR.
+    const shrinks = this.#world.plan.replacesDisks ? 1 : 0;
     const topics = led.map(({ topicId, partitionIndex, partition }) => {
       const isr = partition.replicas.filter(
         (replica) =>
           (replica === id && invalidKind !== 0) ||
-          (this.#world.isHealed ? view.broker(replica)?.fenced === false : prng.below(3) > 0),
+          (this.#world.isHealed ? view.broker(replica)?.fenced === false : prng.below(3) > shrinks),
       );
       return {
         topicId,

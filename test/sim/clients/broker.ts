@@ -71,7 +71,7 @@ export class Broker {
     if (!wipe) return;
     this.image.wipe();
     this.#previousEpoch = -1n;
-    if (this.#world.plan.replacesDisks) this.logDirs = this.logDirs.map(() => randomUuid(this.prng));
+    if (this.#world.plan.replacesDisks) this.#replaceDisks();
   }
 
   /** Starts a controlled shutdown, and restarts `downMs` after the controller has granted it. */
@@ -196,12 +196,17 @@ export class Broker {
       const downMs = this.#shutDownForMs;
       if (response.shouldShutDown && downMs !== null) {
         this.#end();
+        if (this.#world.plan.replacesDisks && this.prng.below(3) === 0) this.#replaceDisks();
         this.#world.scheduler.after(downMs, () => this.start());
         return;
       }
       const soon = response.isFenced || downMs !== null;
       this.later(incarnation, soon ? 200 : HEARTBEAT_MS, () => this.#heartbeat(incarnation));
     });
+  }
+
+  #replaceDisks(): void {
+    this.logDirs = this.logDirs.map(() => randomUuid(this.prng));
   }
 
   #end(): void {

@@ -15,7 +15,7 @@ export function diskPlanOf(seed: number): Plan {
 }
 
 /**
- * The same plan with more crashes of brokers, half of which destroy their disks. It has no work limits: a broker that is removed
+ * The same plan with more restarts of brokers, many of them with new disks. It has no work limits: a broker that is removed
  * from its partitions over several events cannot lead meanwhile, which the log does not show to the check of unclean elections.
  */
 export function withReplacedDisks(plan: Plan): Plan {
@@ -23,14 +23,20 @@ export function withReplacedDisks(plan: Plan): Plan {
   const faults: ScheduledFault[] = plan.faults.filter(() => prng.below(4) === 0);
   for (let atMs = 3000; atMs < LONGEST_FAULTY_MS; atMs += prng.below(2500)) {
     const broker = FIRST_BROKER_ID + prng.below(plan.brokers);
-    const downMs = pick(prng, [400, 3000, 12_000]);
-    faults.push({ kind: "broker-crash", atMs, broker, downMs, wipe: prng.below(2) === 0 });
+    const downMs = pick(prng, [100, 1000, 3000]);
+    // After a crash the broker has to wait for the end of its session, which takes a third of a run.
+    const isCrash = prng.below(8) === 0;
+    faults.push(
+      isCrash
+        ? { kind: "broker-crash", atMs, broker, downMs, wipe: true }
+        : { kind: "broker-shutdown", atMs, broker, downMs },
+    );
   }
   return {
     ...withoutWorkLimits(plan),
     replacesDisks: true,
-    faultyEvents: 2 * plan.faultyEvents,
-    totalEvents: 2 * plan.totalEvents,
+    // Fewer requests leave more of the events for the slow failures of brokers.
+    clients: 1,
     faults: faults.sort((a, b) => a.atMs - b.atMs),
   };
 }

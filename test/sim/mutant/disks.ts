@@ -36,14 +36,12 @@ export const DISK_MUTANTS: readonly Mutant[] = [
   {
     name: "unclean-election-by-order",
     detectedBy: "partition-changes",
-    needsAdministrators: true,
     description: "an unclean election takes the first active replica",
     patches: [{ file: ELECTION, find: "ranked(ranking, replicas);", replace: "replicas;" }],
   },
   {
     name: "adding-replica-ranks-first",
     detectedBy: "partition-changes",
-    needsAdministrators: true,
     description: "a replica that a reassignment is adding counts as the most complete one",
     patches: [{ file: SURVIVORS, find: "isNew ? -1 : 0", replace: "isNew ? 2 ** 31 : 0" }],
   },
@@ -65,7 +63,8 @@ export const DISK_MUTANTS: readonly Mutant[] = [
   {
     name: "late-report-empties-replica",
     detectedBy: "partition-changes",
-    description: "a replica that has caught up on its new disk is emptied by the report of that disk",
+    description:
+      "a replica that has caught up on its new disk is emptied by the report of that disk",
     patches: [{ file: HISTORY, find: "return isOnNewDisk ?", replace: "return false ?" }],
   },
   {
@@ -77,6 +76,30 @@ export const DISK_MUTANTS: readonly Mutant[] = [
         file: HISTORY,
         find: "if (!wasInSync) entry =",
         replace: "if (!wasInSync && !entry.isEmptied) entry =",
+      },
+    ],
+  },
+  {
+    name: "reassignment-deletes-survivors",
+    detectedBy: "partition-changes",
+    description: "a reassignment to an emptied replica in the ISR completes at once",
+    patches: [
+      {
+        file: "src/state/partitions/partition-change.ts",
+        find: "!awaitsSurvivor(ranking)",
+        replace: "true",
+      },
+    ],
+  },
+  {
+    name: "data-loss-without-consent",
+    detectedBy: "partition-changes",
+    description: "an operator can choose an emptied replica without accepting the loss",
+    patches: [
+      {
+        file: "src/state/partitions/decide-chosen-leader.ts",
+        find: "return acceptsDataLoss ||",
+        replace: "return true ||",
       },
     ],
   },

@@ -170,6 +170,8 @@ export interface Probe {
 /** A request for unclean elections, from when it is sent until its outcome is known. */
 export interface UncleanElection {
   readonly id: number;
+  /** The leader, if the request names one. */
+  readonly leader?: number;
   readonly partitions:
     | readonly { readonly topic: string; readonly partitionIndex: number }[]
     | null;

@@ -49,6 +49,7 @@ export class ReplicaDisks {
   hasReplacedDisk = false;
   readonly #partitions = new Map<string, Partition>();
   readonly #brokers = new Map<number, { online: readonly string[]; all: readonly string[] }>();
+  readonly #topicIds = new Map<string, string>();
   #changes = 0;
 
   /** Returns the changes of the batch that elect a new leader. */
@@ -69,6 +70,8 @@ export class ReplicaDisks {
         const key = `${data.topicId}-${data.partitionId}`;
         this.#partitions.set(key, { replicas, ...lists, leader: data.leader });
       } else if (type === "partitionChange") this.#change(data, elections);
+      else if (type === "topic") this.#topicIds.set(data.name, data.topicId);
+      else if (type === "clearElr") this.#clearElr(this.#topicIds.get(data.topicName));
     }
     return elections;
   }
@@ -83,10 +86,15 @@ export class ReplicaDisks {
     if (partition === undefined) return;
     this.#changes += 1;
     const ids = data.replicas ?? partition.replicas.map(({ id }) => id);
+    // A completed reassignment must not delete the last survivors.
+    const removed = partition.replicas.filter(
+      ({ id }) => !ids.includes(id) && !partition.adding.includes(id),
+    );
     partition.replicas = ids.map((id, i) => {
       const directory = data.directories?.[i];
       const replica = partition.replicas.find((one) => one.id === id) ?? newReplica(id, directory);
-      if (directory !== undefined && directory !== replica.assigned) this.#assign(replica, directory);
+      if (directory !== undefined && directory !== replica.assigned)
+        this.#assign(replica, directory);
       return replica;
     });
     partition.adding = [...partition.adding, ...(data.addingReplicas ?? [])];
@@ -95,7 +103,8 @@ export class ReplicaDisks {
       const online = partition.replicas
         .filter((one) => !partition.isr.includes(one.id) && this.#has(one, "online"))
         .map(({ id }) => id);
-      elections.set(data, { ...standingOf(partition), leader, online });
+      const standing = standingOf({ ...partition, replicas: [...partition.replicas, ...removed] });
+      elections.set(data, { ...standing, leader, online });
     }
     const isr = data.isr ?? partition.isr;
     for (const replica of partition.replicas) {
@@ -112,6 +121,12 @@ export class ReplicaDisks {
       lastKnownElr: data.lastKnownElr ?? partition.lastKnownElr,
       adding: data.addingReplicas ?? partition.adding,
     });
+  }
+
+  /** The empty id stands for all topics. */
+  #clearElr(topicId = ""): void {
+    for (const [key, partition] of this.#partitions)
+      if (key.startsWith(topicId)) Object.assign(partition, { elr: [], lastKnownElr: [] });
   }
 
   /** The messages move along if the broker has them at the time. */
@@ -162,5 +177,7 @@ function standingOf({ replicas, isr, elr, lastKnownElr, adding }: Partition): St
 
 /** True when all replicas that Apache could elect are emptied, and another one is not. */
 export function needsSurvivor({ emptied, survivors, eligible }: Standing): boolean {
-  return survivors.length > 0 && eligible.length > 0 && eligible.every((id) => emptied.includes(id));
+  return (
+    survivors.length > 0 && eligible.length > 0 && eligible.every((id) => emptied.includes(id))
+  );
 }

@@ -19,6 +19,7 @@ import { Operator } from "../clients/operator.ts";
 import { ReplicaMover } from "../clients/replica-mover.ts";
 import { TopicPoller } from "../clients/topic-poller.ts";
 import { DamageInjector } from "../damage/damage-injector.ts";
+import { DiskOperator } from "../disks/disk-operator.ts";
 import { Lulls } from "../parking/lulls.ts";
 import { ParkingHosts } from "../parking/parking-hosts.ts";
 import { FIRST_BROKER_ID, type Plan, type Rates, type Speeds } from "../plan.ts";
@@ -65,6 +66,7 @@ const STREAMS = {
   administrators: 300,
   lateRetries: 400,
   mover: 500,
+  disks: 600,
 } as const;
 
 /** Decoded metadata is compared with the stored one after one in this many changes of a log. */
@@ -87,6 +89,7 @@ export class World {
   readonly lateRetries: LateRetries;
   readonly attacker: Attacker;
   readonly mover: ReplicaMover;
+  readonly diskOperator: DiskOperator;
   readonly operator: Operator;
   readonly watcher: TopicPoller;
   readonly voterAdministrator: VoterAdministrator;
@@ -145,6 +148,7 @@ export class World {
     });
     this.lateRetries = new LateRetries(this, this.#stream(STREAMS.lateRetries));
     this.mover = new ReplicaMover(this, this.#stream(STREAMS.mover));
+    this.diskOperator = new DiskOperator(this, this.#stream(STREAMS.disks));
     this.attacker = new Attacker(this, this.#stream(STREAMS.attacker));
     this.operator = new Operator(this, this.#stream(STREAMS.operator));
     this.watcher = new TopicPoller(this, this.#stream(STREAMS.watcher));

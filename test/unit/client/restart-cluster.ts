@@ -3,7 +3,7 @@
 import { onTestFinished, vi } from "vitest";
 import { createProgram } from "../../../cli/program.ts";
 import type { QuorateClient } from "../../../client/quorate-client.ts";
-import { LiveGateway, WITH_AUTHORIZER } from "../gateway/live-gateway.ts";
+import { LiveGateway, type LiveOptions, WITH_AUTHORIZER } from "../gateway/live-gateway.ts";
 import { liveClient } from "./live-client.ts";
 
 const RACKS: Readonly<Record<number, string>> = { 11: "a", 12: "a", 13: "b" };
@@ -22,26 +22,27 @@ export class RestartCluster {
   }
 
   /** Creates the topic orders with min ISR 2. Broker 11 leads its first partition, and broker 12 the second. */
-  static async start(): Promise<RestartCluster> {
+  static async start(options: LiveOptions = {}): Promise<RestartCluster> {
     const properties = {
       ...WITH_AUTHORIZER,
       "super.users": "User:admin;User:ANONYMOUS",
       "auto.leader.rebalance.enable": "false",
+      ...options.properties,
     };
-    const cluster = new RestartCluster(await LiveGateway.secured(5, { properties }));
+    const cluster = new RestartCluster(await LiveGateway.secured(5, { ...options, properties }));
     for (const id of [11, 12, 13]) await cluster.register(id);
     await cluster.createTopic("orders", 2, [11, 12, 13], [12, 11, 13]);
     await cluster.run(0);
     return cluster;
   }
 
-  async register(id: number): Promise<void> {
+  async register(id: number, logDirs = [`Directory${id}AAAAAAAAAAA`]): Promise<void> {
     const listeners = [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092 }];
     const { value } = await this.client.brokers.register({
       broker_id: id,
       listeners,
       rack: RACKS[id],
-      log_dirs: [`Directory${id}AAAAAAAAAAA`],
+      log_dirs: logDirs,
     });
     this.running.set(id, value.broker_epoch);
     await this.run(0);

@@ -180,11 +180,14 @@ export class PartitionChanges implements Invariant {
     const isOver = isReassigning(before) && !isReassigning(after);
     // A cancelled reassignment may leave the ISR empty; then the first replica is elected if unclean election is enabled.
     const isCancelled = isOver && before.adding.some((id) => !after.replicas.includes(id));
+    // The unclean election of the only replica that remains completes a reassignment.
+    const isOnlyTarget = before.leader === NONE && after.replicas.length === 1;
     for (const id of after.isr) {
       if (before.isr.includes(id)) continue;
       if (isCancelled && isUnclean && after.isr.length === 1) continue;
       // Either elected without being in the ISR, or a new replica that joined the ISR at the end of a reassignment.
-      const isElected = after.leader === id && after.isr.length === 1 && (!isOver || isCancelled);
+      const isElected =
+        after.leader === id && after.isr.length === 1 && (!isOver || isCancelled || isOnlyTarget);
       if (!isElected && before.isr.length === 0 && before.leader === NONE) {
         this.#fail(key, at, `adds ${id} to the ISR without electing it`);
       }
@@ -205,8 +208,16 @@ export class PartitionChanges implements Invariant {
       .slice(0, Math.max(rank, 0))
       .flat()
       .find((id) => online.includes(id) && this.#isActive(id));
+    const isChosen = [...this.#uncleanElections.values()].some(
+      (one) => one.leader === leader && key.endsWith(`-${one.partitions?.[0]?.partitionIndex}`),
+    );
     // Only the plans with replaced disks remove a broker from its partitions in one batch, so that the log shows which ones can lead.
-    if (better !== undefined && !eligible.includes(leader) && this.#disks.hasReplacedDisk)
+    if (
+      better !== undefined &&
+      !eligible.includes(leader) &&
+      !isChosen &&
+      this.#disks.hasReplacedDisk
+    )
       this.#fail(key, at, `elects ${leader}, and ${better} is probably more complete`);
     return rank === 0 && needsSurvivor(election);
   }

@@ -47,7 +47,7 @@ export class PartitionsHaveLeaders implements Invariant {
     const eligible = isr.length > 0 ? isr : elr;
     const standing = this.#disks.standing(topicId, partitionIndex);
     if (standing === null || standing.survivors.length === 0) return eligible;
-    const isReplaced = needsSurvivor(standing) && eligible.some((id) => able.includes(id));
+    const isReplaced = needsSurvivor(standing) && standing.eligible.some((id) => able.includes(id));
     if (isReplaced) return standing.survivors[0] ?? [];
     return eligible.filter((id) => !standing.emptied.includes(id));
   }
