@@ -21,7 +21,7 @@ import {
   FIRST_PARTITION,
   type MetadataView,
 } from "../../state/model/metadata-view.ts";
-import { firstAwaitingSurvivor } from "../../state/partitions/replica-problems.ts";
+import { firstBlockingReplicas } from "../../state/partitions/replica-problems.ts";
 import type { DecisionScope } from "./decision-scope.ts";
 
 /** Broker sessions are checked this often within one session timeout, as in Kafka. */
@@ -43,8 +43,8 @@ export class BrokerMonitor {
   #wasPaused = false;
   /** The brokers that stayed unfenced beyond their sessions at the last check, because all have fallen silent together. */
   heldBrokers: readonly BrokerState[] = [];
-  /** A partition that was offline because of an emptied replica at the last check. */
-  awaitingSurvivor: string | null = null;
+  /** Brokers whose emptied replicas kept a partition offline at the last check. */
+  emptiedBrokers: readonly { readonly brokerId: number }[] = [];
 
   /** Gives every unfenced broker a full session. */
   constructor(scope: DecisionScope, nowMs: number) {
@@ -119,7 +119,7 @@ export class BrokerMonitor {
     if (fencing !== null) return fencing;
     this.#nextCheckMs = nowMs + this.#sessionTimeoutMs / CHECKS_PER_SESSION;
     this.heldBrokers = view.brokers().filter((broker) => detector.isHeld(broker, nowMs));
-    this.awaitingSurvivor = firstAwaitingSurvivor(view);
+    this.emptiedBrokers = firstBlockingReplicas(view);
     const returnMs = this.#sessions.massReturnMs;
     if (returnMs === null || this.#sessions.hasUnfinishedWork) return null;
     if (nowMs - returnMs > MAX_MASS_RETURN_MS || !mayBeImbalanced(view))

@@ -16,7 +16,7 @@ interface BrokerWatchParts {
   readonly faults: Faults;
   /** The findings of the active controller. */
   readonly monitor: () =>
-    | { readonly heldBrokers: Brokers; readonly awaitingSurvivor: string | null }
+    | { readonly heldBrokers: Brokers; readonly emptiedBrokers: Brokers }
     | undefined;
 }
 
@@ -31,12 +31,11 @@ export class BrokerWatch {
 
   /** To be called after each batch of events. A leader has periodic tasks, so this needs no deadline. */
   settle(nowMs: number): void {
-    const { guard, replica, faults, monitor } = this.#parts;
-    const { heldBrokers = [], awaitingSurvivor: partition = null } = monitor() ?? {};
+    const { guard, replica, monitor } = this.#parts;
+    const { heldBrokers = [], emptiedBrokers = [] } = monitor() ?? {};
     this.#report("broker-ahead", replica.isLeader ? guard.brokersAhead(nowMs) : [], nowMs);
     this.#report("brokers-silent", heldBrokers, nowMs);
-    if (partition === null) faults.clear("replica-emptied", nowMs);
-    else faults.explain("replica-emptied", `for example ${partition}`, nowMs);
+    this.#report("replica-emptied", emptiedBrokers, nowMs);
   }
 
   #report(name: FaultName, brokers: Brokers, nowMs: number): void {

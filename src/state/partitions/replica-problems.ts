@@ -62,12 +62,12 @@ export function leaderCandidates(
   }));
 }
 
-/** The first partition that awaits a survivor, such as "orders/0"; null for none. Without running brokers nothing is awaited. */
-export function firstAwaitingSurvivor(view: MetadataView): string | null {
-  if (view.markedCounts().offlinePartitions === 0 || !electsSurvivors(view.node)) return null;
-  if (view.brokers().every(({ fenced }) => fenced)) return null;
+/** The emptied replicas of the first partition that awaits a survivor. Without running brokers nothing is awaited. */
+export function firstBlockingReplicas(view: MetadataView): { brokerId: number }[] {
+  if (view.markedCounts().offlinePartitions === 0 || !electsSurvivors(view.node)) return [];
+  if (view.brokers().every(({ fenced }) => fenced)) return [];
   for (const at of view.searchMarked("awaiting-survivor")) {
-    if ("partition" in at) return `${view.topicById(at.topicId)?.name}/${at.partitionIndex}`;
+    if ("partition" in at) return at.partition.history?.filter((one) => one.isEmptied) ?? [];
   }
-  return null;
+  return [];
 }

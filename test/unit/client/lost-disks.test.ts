@@ -85,7 +85,7 @@ test("the history survives a snapshot, the cleaning of the log, the loss of each
   expect(controllers.leader()).not.toBe(first);
   expect(controllers.parts(controllers.leader()).metadata.log.startOffset).toBe(endOffset);
   expect((await partition()).candidates).toEqual(candidates);
-  expect(await faultsOf(cluster)).toEqual(["replica-emptied: for example t/0"]);
+  expect(await faultsOf(cluster)).toEqual(["replica-emptied: broker 11"]);
   await cluster.register(13);
   expect((await partition()).leader_id).toBe(13);
 });
@@ -93,7 +93,7 @@ test("the history survives a snapshot, the cleaning of the log, the loss of each
 test("a fault and the commands name the emptied replica until the best survivor returns", async () => {
   const { cluster, client } = await withEmptiedLeader();
   await cluster.run(2);
-  expect(await faultsOf(cluster)).toEqual(["replica-emptied: for example t/0"]);
+  expect(await faultsOf(cluster)).toEqual(["replica-emptied: broker 11"]);
   expect(await cluster.command("why t 0")).toContain(
     "The replica on broker 11 is emptied by the loss of a disk. An emptied replica is copied again from the leader of its partition. The partition gets a leader when broker 13 returns. `quorate election unclean t 0` shows the other choices, which can lose records.",
   );
