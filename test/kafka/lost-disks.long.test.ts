@@ -70,7 +70,7 @@ describe.each(CASES)("brokers $version, ELR $elr", ({ version, elr, orders }) =>
   test.for(orders)(
     "the messages of the followers survive the loss of the leader's disk, if the brokers start in the order %s",
     async (order) => {
-      const { partition, produce, expectOnly, brokers } = await createTopic(3);
+      const { topic, partition, produce, expectOnly, brokers } = await createTopic(3);
       const [leader, stale, best] = brokers as [StockBroker, StockBroker, StockBroker];
       await produce("all");
       await stale.stop();
@@ -88,13 +88,22 @@ describe.each(CASES)("brokers $version, ELR $elr", ({ version, elr, orders }) =>
         const broker = { leader, stale, best }[name]!;
         await broker.start();
         await broker.waitRunning(POLL.timeout);
-        const isElectable = leader.isAlive && best.isAlive;
+        if (leader.isAlive && best.isAlive) continue;
         const emptied = [{ broker_id: leader.nodeId, problem: "emptied" }];
-        await expect.poll(partition, POLL).toMatchObject({
-          leader_id: isElectable ? best.nodeId : -1,
-          ...(leader.isAlive && !isElectable && { disk_problems: emptied }),
-        });
+        await expect
+          .poll(partition, POLL)
+          .toMatchObject({ leader_id: -1, ...(leader.isAlive && { disk_problems: emptied }) });
       }
+      await expect.poll(async () => (await partition()).isr.length, POLL).toBe(3);
+      // The preferred leader can take over again at any time, so only the history shows the election.
+      const history = await cluster.client.history.ofPartition(topic, 0).all();
+      const election = history
+        .flatMap(({ changes }) => changes)
+        .find(({ before }) => before?.type === "PARTITION" && before.leader_id < 0);
+      expect(election?.after).toMatchObject({
+        leader_id: best.nodeId,
+        emptied_replicas: [leader.nodeId],
+      });
       await cluster.recover();
       await expect.poll(partition, POLL).toMatchObject({ leader_id: leader.nodeId });
       await expectOnly("all", "two");

@@ -40,15 +40,23 @@ test("cancelling keeps finished moves, restores the replica order of active ones
 });
 
 test("cancelling does not remove a new replica that an unclean election has made the leader", () => {
-  const moving = new MovingCluster([[11]]);
+  const moving = new MovingCluster([[11, 13]]);
   moving.configure("orders", "unclean.leader.election.enable", "true");
-  moving.assign([[12]]);
-  moving.beat(11, { wantFence: true });
+  moving.assign([[12, 13]]);
+  for (const id of [13, 11]) moving.beat(id, { wantFence: true });
   moving.change({ what: "cancel" });
   expect(moving.status.state).toBe("cancelling");
   expect(moving.status.moves[0]?.stallReason).toMatch(/^An unclean election has chosen/);
   moving.setIsr(0, [12]);
-  expect([moving.status.state, moving.replicas()]).toEqual(["cancelled", [[12]]]);
+  expect([moving.status.state, moving.replicas()]).toEqual(["cancelled", [[12, 13]]]);
+});
+
+test("the move of an only replica ends when an unclean election chooses the new one", () => {
+  const moving = new MovingCluster([[11]]);
+  moving.configure("orders", "unclean.leader.election.enable", "true");
+  moving.assign([[12]]);
+  moving.beat(11, { wantFence: true });
+  expect([moving.status.state, moving.replicas()]).toEqual(["completed", [[12]]]);
 });
 
 test("cancelling keeps the incomplete copy of a partition without a leader, until the partition has one again", () => {
