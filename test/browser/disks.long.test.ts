@@ -60,14 +60,26 @@ test("the pages name missing, failed and emptied replicas, also after a restore"
   onTestFinished(folder.remove);
   const [backup, data] = [join(folder.path, "backup"), join(folder.path, "data")];
   expect(await runQuorate("backup", backup, "--url", quorum.url)).toMatchObject({ status: 0 });
-  expect(
-    await runQuorate("restore", backup, "--data", data, "--accept", "unverified", "--execute"),
-  ).toMatchObject({ status: 0 });
-  const restored = await startQuorum([`--data=${data}`], LONG_SESSIONS);
+  const before = (await partitions.get("orders", 0)).value.candidates;
+  await quorum.close();
+  const risks = "--accept=unverified";
+  const { status, output } = await runQuorate(
+    "restore",
+    backup,
+    "--data",
+    data,
+    risks,
+    "--execute",
+  );
+  expect(status, output).toBe(0);
+  const kafkaPort = Number(new URL(quorum.url).port) + 3;
+  const restored = await startQuorum(
+    [`--data=${data}`, `--kafka-port=${kafkaPort}`],
+    LONG_SESSIONS,
+  );
   onTestFinished(restored.close);
   const { candidates, disk_problems } = (await restored.client.partitions.get("orders", 0)).value;
   expect(disk_problems).toEqual([{ broker_id: 11, problem: "emptied" }]);
-  const before = (await partitions.get("orders", 0)).value.candidates;
   expect(candidates?.map((one) => one.left_isr_epoch)).toEqual(
     before?.map((one) => one.left_isr_epoch),
   );

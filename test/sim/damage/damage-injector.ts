@@ -324,7 +324,10 @@ export class DamageInjector {
 }
 
 function reportsNoDamage({ instance }: ControllerHost): boolean {
-  return instance?.node.parts?.faults.current.every(({ name }) => name === "clock-skewed") === true;
+  const unrelated = ["clock-skewed", "replica-emptied"];
+  return (
+    instance?.node.parts?.faults.current.every(({ name }) => unrelated.includes(name)) === true
+  );
 }
 
 /** The host has found the file unusable, and starts with an empty one. */

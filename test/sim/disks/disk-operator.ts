@@ -9,7 +9,7 @@ import type { World } from "../world/world.ts";
 const CLIENT_ID = 6500;
 const PAUSE_MS = 500;
 const TOPIC = "disks";
-const PARTITIONS = 32;
+const PARTITIONS = 48;
 const UNCLEAN = 1;
 const timeoutMs = 3000;
 
@@ -40,7 +40,10 @@ export class DiskOperator {
       this.#create();
       return;
     }
-    const offline = [...view.partitions(topic.topicId)].filter((at) => at.partition.leader < 0);
+    // The other partitions show whether the controller ends an outage by itself.
+    const offline = [...view.partitions(topic.topicId)].filter(
+      (at) => at.partition.leader < 0 && at.partitionIndex < PARTITIONS / 2,
+    );
     if (offline.length === 0) return;
     const { partitionIndex, partition } = pick(prng, offline);
     const partitions = [{ topic: TOPIC, partitionIndex }];

@@ -73,11 +73,16 @@ export function finalWorld(world: World): FinalWorld {
   };
 }
 
-/** The skews of the plan and the faults `clock-jump` are never corrected. Every other fault must have ended. */
+/**
+ * The skews of the plan and the faults `clock-jump` are never corrected, and the directory of a survivor can stay failed. Every
+ * other fault must have ended.
+ */
 function outdatedFaults({ hosts }: World, { instance, skewMs }: ControllerHost): string[] {
+  const offlineCount = () => instance?.node.parts?.metadata.view().markedCounts().offlinePartitions;
   const isSkewed = hosts.some((other) => Math.abs(other.skewMs - skewMs) > MAX_CLOCK_SKEW_MS);
   return (instance?.node.parts?.faults.current ?? [])
     .filter(({ name }) => name !== "clock-skewed" || !isSkewed)
+    .filter(({ name }) => name !== "replica-emptied" || offlineCount() === 0)
     .map(({ name, detail }) => `${name} (${detail})`);
 }
 
