@@ -559,6 +559,8 @@ export interface KafkaReplicaCounts {
     readonly leaders: number;
     readonly preferred_leaders: number;
     readonly out_of_sync_replicas: number;
+    /** Those of out_of_sync_replicas that a reassignment is adding. */
+    readonly copying_replicas: number;
     /**
      * The numbers of replicas with each of the disk_problems of a partition. Absent if there are
      * none.

@@ -80,6 +80,8 @@ export interface ReplicaCounts {
   leaders: number;
   preferredLeaders: number;
   outOfSyncReplicas: number;
+  /** Those of `outOfSyncReplicas` that a reassignment is adding. */
+  copyingReplicas: number;
   /** Absent if no replica has one. */
   diskProblems?: Partial<Record<DiskProblem, number>>;
 }

@@ -62,11 +62,15 @@ export const surveyReads = {
             leaders: 0,
             preferredLeaders: 0,
             outOfSyncReplicas: 0,
+            copyingReplicas: 0,
           };
           if (counts.replicas === 0) byId.set(brokerId, counts);
           counts.replicas += 1;
           counts.leaders += Number(brokerId === partition.leader);
           counts.preferredLeaders += Number(brokerId === partition.replicas[0]);
+          const isCopying =
+            partition.addingReplicas.includes(brokerId) && !partition.isr.includes(brokerId);
+          counts.copyingReplicas += Number(isCopying);
           counts.outOfSyncReplicas += Number(!partition.isr.includes(brokerId));
           const problem = diskProblemOf(view, partition, brokerId);
           if (problem === null) continue;

@@ -81,7 +81,13 @@ async function countByMinIsr(
   return sums;
 }
 
-const NO_REPLICAS = { replicas: 0, leaders: 0, preferred_leaders: 0, out_of_sync_replicas: 0 };
+const NO_REPLICAS = {
+  replicas: 0,
+  leaders: 0,
+  preferred_leaders: 0,
+  out_of_sync_replicas: 0,
+  copying_replicas: 0,
+};
 type BrokerCounts = v.InferOutput<typeof RESTART_SCHEMAS.KafkaReplicaCounts>["brokers"][number];
 
 const getReplicaCounts = route({
@@ -119,6 +125,7 @@ const getReplicaCounts = route({
         sums.leaders += counts.leaders;
         sums.preferred_leaders += counts.preferredLeaders;
         sums.out_of_sync_replicas += counts.outOfSyncReplicas;
+        sums.copying_replicas += counts.copyingReplicas;
         for (const problem of counts.diskProblems ? DISK_PROBLEMS : []) {
           sums.disk_problems ??= { failed: 0, missing: 0, emptied: 0 };
           sums.disk_problems[problem] += counts.diskProblems?.[problem] ?? 0;
