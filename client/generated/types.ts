@@ -204,6 +204,11 @@ export interface KafkaBroker {
   readonly metadata_offset?: number | null | undefined;
   /** The ids of the broker's log directories. */
   readonly log_dirs: readonly string[];
+  /**
+   * The directories that the broker has reported as offline since its registration. Absent if
+   * there are none.
+   */
+  readonly failed_log_dirs?: readonly string[] | undefined;
   readonly configs: Relationship;
   readonly partition_replicas: Relationship;
 }
@@ -327,6 +332,7 @@ export interface ControllerFault {
     | "quorum-conflict"
     | "broker-ahead"
     | "brokers-silent"
+    | "replica-emptied"
     | "disk-full"
     | "disk-read-only"
     | "disk-failed"
@@ -756,6 +762,13 @@ export interface KafkaReplicaCounts {
     readonly out_of_sync_replicas: number;
     /** Those of out_of_sync_replicas that a reassignment is adding. */
     readonly copying_replicas: number;
+    /**
+     * The numbers of replicas with each of the disk_problems of a partition. Absent if there are
+     * none.
+     */
+    readonly disk_problems?:
+      | { readonly failed: number; readonly missing: number; readonly emptied: number }
+      | undefined;
   }[];
   /** The partitions whose replicas could be spread more evenly over the racks. */
   readonly rack_violations: number;
@@ -840,6 +853,36 @@ export interface KafkaPartition {
   readonly adding_replicas: readonly number[];
   /** The brokers that the reassignment in progress removes from the replicas. */
   readonly removing_replicas: readonly number[];
+  /**
+   * Absent if no replica has one. failed: the broker has reported the directory of the replica
+   * as offline. missing: the broker has registered without it. emptied: the broker has then
+   * created the replica in another directory, and it has not been in sync since.
+   */
+  readonly disk_problems?:
+    | readonly {
+        /** The id of the broker. */
+        readonly broker_id: number;
+        readonly problem: "failed" | "missing" | "emptied";
+      }[]
+    | undefined;
+  /**
+   * Only without a leader: the replicas in the order of an unclean election, the probably most
+   * complete one first.
+   */
+  readonly candidates?:
+    | readonly {
+        /** The id of the broker. */
+        readonly broker_id: number;
+        readonly is_active: boolean;
+        /** Whether the controller elects this replica by itself once it is available. */
+        readonly is_awaited: boolean;
+        /**
+         * The partition epoch at which the replica left the ISR. Null if it is in the ISR, never
+         * was, or that is unknown.
+         */
+        readonly left_isr_epoch: number | null;
+      }[]
+    | undefined;
 }
 
 export interface KafkaPartitionList {
@@ -2174,6 +2217,11 @@ export interface MetadataItemBroker {
   }[];
   /** The ids of the broker's log directories. */
   readonly log_dirs: readonly string[];
+  /**
+   * The directories that the broker has reported as offline since its registration. Absent if
+   * there are none.
+   */
+  readonly failed_log_dirs?: readonly string[] | undefined;
 }
 
 export interface MetadataItemTopic {
@@ -2212,6 +2260,8 @@ export interface MetadataItemPartition {
    * empty.
    */
   readonly last_known_elr: readonly number[];
+  /** The replicas that have lost their disks. Absent if there are none. */
+  readonly emptied_replicas?: readonly number[] | undefined;
   /** The brokers that the reassignment in progress adds to the replicas. */
   readonly adding_replicas: readonly number[];
   /** The brokers that the reassignment in progress removes from the replicas. */
@@ -2789,8 +2839,8 @@ export interface UpdateTopicPartitionsRequest {
 
 /**
  * The request body of electLeaders ("Elect leaders"). PREFERRED elects the preferred leader.
- * UNCLEAN elects any active replica of a partition without a leader and may lose records.
- * Without partitions, the election covers every partition that needs one.
+ * UNCLEAN elects the first active one of the candidates of a partition without a leader, and
+ * may lose records. Without partitions, the election covers every partition that needs one.
  */
 export interface ElectLeadersRequest {
   /** PREFERRED elects the first replica if it is in sync. UNCLEAN can lose messages. */
@@ -2805,6 +2855,14 @@ export interface ElectLeadersRequest {
       }[]
     | null
     | undefined;
+  /** The broker to elect. Needs UNCLEAN and partitions. */
+  readonly leader_id?: number | undefined;
+  /**
+   * Allows a leader_id whose replica was emptied, or that has no replica if no other one is
+   * available. The partition restarts empty, and returning replicas discard their records.
+   * Default: false.
+   */
+  readonly accept_data_loss?: boolean | undefined;
 }
 
 /**

@@ -73,6 +73,14 @@ export const RESTART_SCHEMAS = {
             count,
             v.description("Those of out_of_sync_replicas that a reassignment is adding."),
           ),
+          disk_problems: v.optional(
+            v.pipe(
+              v.strictObject({ failed: count, missing: count, emptied: count }),
+              v.description(
+                "The numbers of replicas with each of the disk_problems of a partition. Absent if there are none.",
+              ),
+            ),
+          ),
         }),
       ),
       v.description("The registered brokers, by id."),
