@@ -1,9 +1,9 @@
 // Checks that the quorum works, and that no single failure can stop it.
 
-import { capitalized, duration } from "../../client/sentences/words.ts";
+import { capitalized, counted, duration } from "../../client/sentences/words.ts";
 import { majorityOf } from "../../src/raft/progress/high-watermark.ts";
 import { isLoopbackName } from "../../workers/gateway/auth/access.ts";
-import type { Facts, MeasuredFacts } from "./facts.ts";
+import { type Facts, type MeasuredFacts, Missing } from "./facts.ts";
 import {
   controllersText,
   critical,
@@ -95,6 +95,21 @@ export function checkIsolates({ diagnostics }: MeasuredFacts): Outcome {
       ),
     );
   return { observed: placementText(placement), findings: [...shared, ...unmeasured] };
+}
+
+export function checkListeners({ partitions }: Facts): Outcome {
+  if (partitions instanceof Missing) return notChecked(partitions.reason);
+  const idsWith = (value: boolean): number[] =>
+    partitions.brokers.flatMap((one) => (one.can_check_listeners === value ? one.broker_id : []));
+  const [checked, unchecked] = [idsWith(true), idsWith(false)];
+  if (checked.length + unchecked.length === 0)
+    return notApplicable("no active broker has a Kafka connection, or early fencing is off");
+  const brokers = `${unchecked.length === 1 ? "broker" : "brokers"} ${unchecked.join(", ")}`;
+  const message = `The listeners of ${brokers} cannot be checked, so a crash is noticed only when the session expires. See docs/operating/broker-failures.md#brokers-that-cannot-be-checked.`;
+  return {
+    observed: `${checked.length} of ${counted(checked.length + unchecked.length, "broker")} can be checked`,
+    findings: unchecked.length > 0 ? [warning(message)] : [],
+  };
 }
 
 function groupsOf(placement: Placement): { place: string; ids: number[] }[] {

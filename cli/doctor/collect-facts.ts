@@ -111,7 +111,7 @@ async function readQuorum(client: QuorateClient, metrics: string): Promise<Quoru
 
 async function readPartitions(client: QuorateClient): Promise<PartitionFacts> {
   const { value: counts } = await client.cluster.counts();
-  const brokers = await client.brokers.list().all();
+  const brokers = await client.brokers.list({ includeHeartbeatAge: true }).all();
   if (new Set(brokers.map(({ rack }) => rack)).size < 2)
     return { counts, brokers, rackViolations: 0 };
   const rackViolations = await client.brokers

@@ -59,7 +59,10 @@ export interface PartitionFacts {
     KafkaClusterCounts,
     "partitions" | "offline_partitions" | "under_min_isr_partitions" | "at_min_isr_partitions"
   >;
-  readonly brokers: readonly Pick<KafkaBroker, "broker_id" | "rack" | "maintenance">[];
+  readonly brokers: readonly Pick<
+    KafkaBroker,
+    "broker_id" | "rack" | "maintenance" | "can_check_listeners"
+  >[];
   /** 0 with fewer than two racks. */
   readonly rackViolations: number | Missing;
 }

@@ -1,6 +1,11 @@
 // Runs the checks on collected facts, and formats their results.
 
-import { checkIsolates, checkLocations, checkQuorum } from "./availability-checks.ts";
+import {
+  checkIsolates,
+  checkListeners,
+  checkLocations,
+  checkQuorum,
+} from "./availability-checks.ts";
 import { type Diagnostics, type Facts, type MeasuredFacts, Missing } from "./facts.ts";
 import { type Finding, notChecked, type Outcome } from "./outcome.ts";
 import { checkPartitions, checkRacks } from "./partition-checks.ts";
@@ -17,6 +22,7 @@ const CHECKS = {
   certificates: measured(checkCertificates),
   backup: measured(checkBackup),
   access: measured(checkAccess),
+  listeners: checkListeners,
   partitions: checkPartitions,
   racks: checkRacks,
 };

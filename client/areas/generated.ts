@@ -313,7 +313,7 @@ export class BrokersEndpoints extends Area {
    */
   list(
     options: common.ReadOptions & {
-      /** Include heartbeat_age_ms. Not with at_offset. Default: false. */
+      /** Include heartbeat_age_ms and can_check_listeners. Not with at_offset. Default: false. */
       readonly includeHeartbeatAge?: boolean | undefined;
     } = {},
   ): Listing<types.KafkaBrokerList> {
@@ -356,7 +356,7 @@ export class BrokersEndpoints extends Area {
   get(
     brokerId: number,
     options: common.ReadOptions & {
-      /** Include heartbeat_age_ms. Not with at_offset. Default: false. */
+      /** Include heartbeat_age_ms and can_check_listeners. Not with at_offset. Default: false. */
       readonly includeHeartbeatAge?: boolean | undefined;
     } = {},
   ): Promise<ApiResponse<types.KafkaBroker>> {

@@ -129,6 +129,12 @@ export interface KafkaBroker {
    * of the active controller if that is shorter; null without a session.
    */
   readonly heartbeat_age_ms?: number | null | undefined;
+  /**
+   * Only with include_heartbeat_age. Whether the active controller could prove a crash of the
+   * broker at its listeners. Null for a fenced broker, for one without a Kafka connection, and
+   * if early fencing is off.
+   */
+  readonly can_check_listeners?: boolean | null | undefined;
   readonly log_dirs: readonly string[];
   readonly configs: { readonly related: string };
   readonly partition_replicas: { readonly related: string };

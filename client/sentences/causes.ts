@@ -103,7 +103,7 @@ export function requestReason(cause: Cause | undefined): string | null {
 /** Why the failure detector has removed a broker; null for other causes. */
 export function failureReason(cause: Cause | undefined): string | null {
   if (cause?.reason === "connections-closed" || cause?.reason === "fencing-deferred")
-    return "it opened no new connection within the grace period, so its process had probably ended";
+    return "its listeners refused connections, so its process had ended";
   if (cause?.reason !== "session-expired" && cause?.reason !== "hold-ended") return null;
   const silenceMs = cause.since_contact_ms;
   return `the controller received no heartbeat from it ${silenceMs === undefined ? "within the session timeout" : `for ${duration(silenceMs)}`}`;

@@ -26,6 +26,10 @@ export class BridgePorts {
     this.#forward = forward;
   }
 
+  get voterIds(): number[] {
+    return [...this.#voterPorts.keys()];
+  }
+
   /** Sets the port of each voter, by id. Returns the ports that cannot be opened; the next call tries them again. */
   async follow(
     voterPorts: ReadonlyMap<number, number>,

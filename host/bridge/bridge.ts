@@ -6,6 +6,7 @@ import { isBrokerPrincipal } from "../../src/controller/authorization/broker-pri
 import { printable } from "../output/table.ts";
 import { BridgePorts } from "./bridge-ports.ts";
 import { BridgeToken } from "./bridge-token.ts";
+import { CrashWatch } from "./crash-watch.ts";
 import { Link, type LinkOptions } from "./link.ts";
 import { LocalConnection } from "./local-connection.ts";
 
@@ -24,30 +25,21 @@ export interface Bridge extends Pick<BridgePorts, "follow" | "close"> {
   readonly token: BridgeToken;
 }
 
-/**
- * How long the bridge waits for a new connection before it reports that a client has ended one. A live broker reconnects in about
- * 100 ms, and the controller would see that only after a handshake of unknown duration.
- */
-export const RECONNECT_WAIT_MS = 250;
-
 /** Starts listening; the controllers need not be reachable yet. */
 export async function startBridge(options: BridgeOptions): Promise<Bridge> {
   const token = new BridgeToken(options.token, options.tokenFile);
   const links = new Map<number, Link>();
-  let acceptedCount = 0;
-  const isClientGone = async (): Promise<boolean> => {
-    const countBefore = acceptedCount;
-    // After a pause of this process, timers run before the connections that have arrived meanwhile are accepted.
-    await new Promise((resolve) => setTimeout(() => setImmediate(resolve), RECONNECT_WAIT_MS));
-    return acceptedCount === countBefore && ![...links.values()].some((link) => link.isConnecting);
-  };
-  const ports = new BridgePorts((controllerId, socket) => {
-    acceptedCount += 1;
-    const link = links.get(controllerId) ?? new Link(controllerId, token, options);
+  const linkTo = (controllerId: number): Link => {
+    const link = links.get(controllerId) ?? new Link(controllerId, token, crashes, options);
     links.set(controllerId, link);
-    link.forward(new LocalConnection(socket, isClientGone));
+    return link;
+  };
+  const ports = new BridgePorts((id, socket) => linkTo(id).forward(new LocalConnection(socket)));
+  const crashes: CrashWatch = new CrashWatch((text) => {
+    for (const id of ports.voterIds) linkTo(id).send(text);
   });
   const close = (): Promise<void> => {
+    crashes.close();
     for (const link of links.values()) link.close();
     return ports.close();
   };

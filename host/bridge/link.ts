@@ -5,12 +5,15 @@ import type { IncomingMessage } from "node:http";
 import WebSocket from "ws";
 import { WAKE, WAKE_HEADER } from "../../workers/controller/hibernation.ts";
 import {
+  CHECK_PREFIX,
+  CHECKS_HEADER,
   ECHO_HEADER,
   VOTERS_CHANGED,
   VOTERS_HEADER,
 } from "../../workers/controller/websocket-connection.ts";
 import { printable } from "../output/table.ts";
 import type { BridgeToken } from "./bridge-token.ts";
+import type { CrashWatch } from "./crash-watch.ts";
 import { keepAlive, MAX_SILENCE_MS } from "./keep-alive.ts";
 import type { LocalConnection } from "./local-connection.ts";
 
@@ -55,6 +58,7 @@ export class Link {
   readonly #url: URL;
   readonly #print: (line: string) => void;
   readonly #token: BridgeToken;
+  readonly #crashes: CrashWatch;
   readonly #onVotersStale: () => void;
   /** The printed problems since the last connection was opened: HTTP statuses, or 0 without a response. */
   readonly #problems = new Set<number>();
@@ -64,18 +68,14 @@ export class Link {
   readonly #webSockets = new Set<WebSocket>();
   #isClosed = false;
 
-  constructor(controllerId: number, token: BridgeToken, options: LinkOptions) {
+  constructor(controllerId: number, token: BridgeToken, crashes: CrashWatch, options: LinkOptions) {
     this.#controllerId = controllerId;
     this.#print = (line) => options.print(printable(line));
     this.#token = token;
+    this.#crashes = crashes;
     this.#onVotersStale = () => options.onVotersStale?.();
     this.#url = new URL(`controllers/${controllerId}/kafka`, `${options.url.replace(/\/+$/, "")}/`);
     this.#url.protocol = this.#url.protocol.replace("http", "ws");
-  }
-
-  /** Whether a connection waits for its WebSocket. */
-  get isConnecting(): boolean {
-    return this.#waiting.size > 0;
   }
 
   /** Forwards one connection until either side closes it. */
@@ -92,13 +92,21 @@ export class Link {
     }
   }
 
+  /** Sends a text on a WebSocket of its own, if the controller can be reached. */
+  send(text: string): void {
+    const token = this.#token.current();
+    if (token === null) return;
+    const webSocket = this.#newWebSocket(token).on("error", () => undefined);
+    webSocket.once("open", () => webSocket.send(text, () => webSocket.close()));
+  }
+
   /** Ends all WebSockets and handshakes. */
   close(): void {
     this.#isClosed = true;
     for (const webSocket of this.#webSockets) webSocket.terminate();
   }
 
-  #connect(token: string | undefined, cause: LocalConnection): void {
+  #newWebSocket(token: string | undefined): WebSocket {
     const webSocket = new WebSocket(this.#url, {
       perMessageDeflate: false,
       maxPayload: MAX_MESSAGE_BYTES,
@@ -110,9 +118,15 @@ export class Link {
         [ECHO_HEADER]: "true",
         [VOTERS_HEADER]: "true",
         [WAKE_HEADER]: "true",
+        [CHECKS_HEADER]: "true",
       },
     });
     this.#webSockets.add(webSocket);
+    return webSocket.once("close", () => this.#webSockets.delete(webSocket));
+  }
+
+  #connect(token: string | undefined, cause: LocalConnection): void {
+    const webSocket = this.#newWebSocket(token);
     let hasOpened = false;
     let isRejected = false;
     webSocket.once("upgrade", ({ socket }) => {
@@ -130,7 +144,6 @@ export class Link {
       if (!isRejected && !this.#isClosed) this.#onUnreachable(error.code ?? error.message);
     });
     webSocket.once("close", () => {
-      this.#webSockets.delete(webSocket);
       if (!hasOpened) this.#takeWaiting(cause)?.socket.destroy();
     });
   }
@@ -141,9 +154,12 @@ export class Link {
     const remote: Remote = { webSocket, local: null };
     webSocket.on("message", (bytes: Buffer, isBinary) => {
       if (isBinary) return;
-      if (String(bytes) === VOTERS_CHANGED) this.#onVotersStale();
-      else if (String(bytes) === WAKE) remote.local?.wakeController();
-      else webSocket.send(String(bytes));
+      const text = String(bytes);
+      if (text === VOTERS_CHANGED) this.#onVotersStale();
+      else if (text === WAKE) remote.local?.wakeController();
+      else if (!text.startsWith(CHECK_PREFIX)) webSocket.send(text);
+      else if (remote.local !== null)
+        void this.#crashes.watch(text.slice(CHECK_PREFIX.length), remote.local, webSocket);
     });
     keepAlive(webSocket, {
       receivedBytes,

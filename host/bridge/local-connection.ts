@@ -3,35 +3,27 @@
 import type { Socket } from "node:net";
 import type { WebSocket } from "ws";
 import { WAKE, WAKE_AFTER_MS } from "../../workers/controller/hibernation.ts";
-import { CLIENT_ENDED_CODE } from "../../workers/controller/websocket-connection.ts";
 import { RequestGate } from "./request-gate.ts";
 
-/** A fetch waits 500 ms for records. A broker that closes its connection after a longer wait may only have given up the request. */
-export const OVERDUE_MS = 900;
 /** Each message of this size is followed by a ping. The pongs show that a long upload over a slow link makes progress. */
 const LARGE_MESSAGE_BYTES = 16_384;
 
 export class LocalConnection {
   readonly socket: Socket;
   readonly #requests = new RequestGate((bytes, onSent) => this.#send(bytes, onSent));
-  readonly #isClientGone: () => Promise<boolean>;
+  /** Called when the connection has ended on either side. An open WebSocket stays open until it resolves. */
+  onEnd: (() => Promise<void>) | null = null;
   #remote: WebSocket | null = null;
   #sendFirst: (() => void) | null = null;
   #lastSentMs = 0;
   #wakeTimer: NodeJS.Timeout | undefined;
   #hasEnded = false;
 
-  /** `isClientGone` is called when the client has ended the connection, and resolves to false if it may have opened another. */
-  constructor(socket: Socket, isClientGone: () => Promise<boolean>) {
+  constructor(socket: Socket) {
     this.socket = socket;
-    this.#isClientGone = isClientGone;
     // Read before the WebSocket is open, because a paused socket would not see that the client has given up.
     socket.pipe(this.#requests);
-    socket.once("end", () => void this.#end(true));
-    socket.on("error", ({ code }: NodeJS.ErrnoException) => {
-      void this.#end(code === "ECONNRESET" || code === "EPIPE");
-    });
-    socket.once("close", () => void this.#end(false));
+    for (const event of ["end", "error", "close"]) socket.on(event, () => void this.#end());
   }
 
   /** Whether a request waits for its response. */
@@ -50,7 +42,7 @@ export class LocalConnection {
     });
     socket.on("drain", () => remote.resume());
     remote.once("close", () => {
-      this.#hasEnded = true;
+      void this.#end();
       // A paused socket would never see that the client has closed its side.
       socket.unpipe().resume().end();
     });
@@ -78,8 +70,7 @@ export class LocalConnection {
     if (bytes.length >= LARGE_MESSAGE_BYTES) this.#remote.ping();
   }
 
-  /** Only the first cause counts: a client also closes its side after the bridge or the controller has closed the other. */
-  async #end(isByClient: boolean): Promise<void> {
+  async #end(): Promise<void> {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
     const remote = this.#remote;
@@ -88,8 +79,7 @@ export class LocalConnection {
       return;
     }
     remote.resume();
-    const isOverdue = this.isWaiting && performance.now() - this.#lastSentMs >= OVERDUE_MS;
-    const isReported = isByClient && !isOverdue && (await this.#isClientGone());
-    remote.close(isReported ? CLIENT_ENDED_CODE : undefined);
+    await this.onEnd?.();
+    remote.close();
   }
 }

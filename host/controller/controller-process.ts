@@ -13,8 +13,10 @@ import type { VoterConditions } from "../workerd/recoveries.ts";
 import { Workerd } from "../workerd/workerd.ts";
 import { statusAt } from "./own-status.ts";
 
-/** The paths of the sockets. The host listens on `dialer`, the gateway on `http`, and this process on the others. */
-export type SocketPaths = Readonly<Record<"host" | "http" | "calls" | "kafka" | "dialer", string>>;
+/** The paths of the sockets. The host listens on `dialer` and `checks`, the gateway on `http`, and this process on the others. */
+export type SocketPaths = Readonly<
+  Record<"host" | "http" | "calls" | "kafka" | "dialer" | "checks", string>
+>;
 
 export interface ControllerProcessOptions {
   readonly nodeId: number;
@@ -52,6 +54,7 @@ export function socketPaths(folder: string): SocketPaths {
     calls: pathOf("calls"),
     kafka: pathOf("kafka"),
     dialer: pathOf("dialer"),
+    checks: pathOf("checks"),
   };
 }
 
@@ -79,7 +82,12 @@ export class ControllerProcess extends Workerd {
       sockets: parts.sockets.length,
       httpSocket: sockets.calls,
       secrets,
-      config: workerdConfig({ ...parts, folder: options.folder, secrets }),
+      config: workerdConfig({
+        ...parts,
+        folder: options.folder,
+        secrets,
+        checksPath: sockets.checks,
+      }),
       name: `controller ${nodeId}`,
       controllerIds: [nodeId],
       inspectorPort: Number(process.env.WORKERD_INSPECTOR_PORT) || undefined,

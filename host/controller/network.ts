@@ -1,9 +1,10 @@
-// The network sockets of `quorate controller`: a front for each controller listener, and the dialer.
+// The network sockets of `quorate controller`: a front for each controller listener, the dialer, and the checker of the brokers' listeners.
 
 import type { Listener } from "../../src/controller/properties/listeners.ts";
 import { startDialer } from "../network/dialer/dialer.ts";
 import { startKafkaFront } from "../network/front/kafka-front.ts";
 import { bindHost, canonicalHostName } from "../network/host-names.ts";
+import { serveListenerChecks } from "../network/listener-checker.ts";
 import { ListenerTls } from "../network/tls/listener-tls.ts";
 import type { WriteLine } from "../output/write-event.ts";
 import { type ControllerFile, listenerText } from "./controller-file.ts";
@@ -44,6 +45,7 @@ export async function openNetwork(
     properties: new Map(Object.entries(properties)),
     tls: byListener.get(node.listeners[0].name) ?? null,
   });
+  await serveListenerChecks(sockets.checks);
   const listeners: Listener[] = [];
   for (const configured of node.listeners) {
     const { name: listener, host, port } = configured;
@@ -55,7 +57,6 @@ export async function openNetwork(
       tls,
       socketPath: sockets.kafka,
       limits: { total: config.connections.maxTotal },
-      disconnectGraceMs: config.brokerDisconnectGraceMs,
       acceptsPerSecond: config.connections.acceptsPerSecond,
       writeLine,
     });

@@ -1,5 +1,8 @@
 // `quorate start` without `--processes`: keeps one workerd process with all controllers running.
 
+import { join, resolve } from "node:path";
+import { openSocketFolder } from "../controller/socket-folder.ts";
+import { serveListenerChecks } from "../network/listener-checker.ts";
 import { readCreatedPort } from "../storage/data/created-port.ts";
 import { databaseOf, singleFolder } from "../storage/databases/controller-databases.ts";
 import { lossOf } from "../storage/databases/quarantine.ts";
@@ -20,8 +23,13 @@ export async function startSingleHost(options: HostOptions, workerSource?: strin
   const isCreated = readCreatedPort(data) !== null;
   const supervisor = new Supervisor(options);
   const unusable = Promise.withResolvers<string>();
+  const sockets = openSocketFolder(resolve(folder, "sockets"));
+  process.once("exit", sockets.remove);
+  const checksPath = join(sockets.path, "checks.sock");
+  const checks = await serveListenerChecks(checksPath);
   const workerd = await startSingleProcess({
     dataPath: folder,
+    checksPath,
     lockDescriptor: options.lockDescriptor,
     httpPort: options.httpPort,
     kafkaPorts: new Map(controllers.map(({ id, port }) => [id, port])),
@@ -56,6 +64,9 @@ export async function startSingleHost(options: HostOptions, workerSource?: strin
     close() {
       supervisor.close();
       endWatch();
+      checks.close();
+      process.off("exit", sockets.remove);
+      sockets.remove();
       return workerd.stop();
     },
   };

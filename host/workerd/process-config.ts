@@ -30,6 +30,8 @@ interface HostParts {
   readonly secrets: Readonly<Record<string, string>>;
   /** Null for a process without controllers, which gets no storage. */
   readonly folder: string | null;
+  /** The Unix socket of `serveListenerChecks`, if the host has one. */
+  readonly checksPath?: string | undefined;
   readonly services: readonly string[];
   readonly sockets: readonly string[];
   readonly bindings: readonly string[];
@@ -59,6 +61,11 @@ export function workerdConfig(parts: HostParts): string {
     ),
     ...parts.bindings,
   ];
+  if (parts.checksPath !== undefined) {
+    const address = quoted(`unix:${parts.checksPath}`);
+    services.push(`(name = "checks", external = (address = ${address}, http = ()))`);
+    allBindings.push('(name = "LISTENER_CHECKER", service = "checks")');
+  }
   return `using Workerd = import "/workerd/workerd.capnp";
 
 const config :Workerd.Config = (

@@ -17,6 +17,8 @@ interface SingleProcessOptions {
   httpPort: number;
   /** The TCP port of each controller, by id. */
   kafkaPorts: ReadonlyMap<number, number>;
+  /** The Unix socket of `serveListenerChecks`. Without it only bridges check the listeners of brokers. */
+  checksPath?: string | undefined;
   /** See `StorageGuard`. */
   lossIfEmpty?: string | undefined;
   /** Properties of every controller, by Kafka's names. */
@@ -91,6 +93,7 @@ function configOf(options: SingleProcessOptions): string {
   return workerdConfig({
     folder: dataPath,
     secrets: secretsOf(options),
+    checksPath: options.checksPath,
     services: [],
     sockets: [
       `(name = "http", address = "${LOOPBACK}:${httpPort}", http = (), service = "worker")`,

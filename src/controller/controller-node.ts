@@ -77,6 +77,7 @@ export class QuorumNode implements OpenNode {
   readonly #budget: WorkBudget;
   readonly #memory: MemoryBudget;
   readonly #observerPartBytes: NodeOptions["observerPartBytes"];
+  readonly #checksListeners: boolean;
   readonly #outbox = new NodeOutbox();
   readonly #events = new EventLog();
   readonly #origin = new QuorumOrigin();
@@ -113,6 +114,7 @@ export class QuorumNode implements OpenNode {
     this.#budget = new WorkBudget(workBudget);
     this.#memory = new MemoryBudget(this.#config.clientBufferBytes, options.isolateMemory);
     this.#observerPartBytes = options.observerPartBytes;
+    this.#checksListeners = options.checksListeners === true;
     this.#metrics = new ControllerMetrics(nowMs);
     this.#connections = new NodeConnections({
       outbox: this.#outbox,
@@ -277,7 +279,10 @@ export class QuorumNode implements OpenNode {
         return;
       case "disconnected":
         if (event.limit !== undefined) this.#metrics.exceededLimits[event.limit] += 1;
-        this.#connections.onDisconnected(event);
+        this.#connections.remove(event.connectionId);
+        return;
+      case "listeners-checked":
+        this.#connections.onListenersChecked(event, nowMs);
         return;
       case "peer-request":
         this.#onPeerRequest(event.callId, event.bytes, nowMs);
@@ -328,6 +333,7 @@ export class QuorumNode implements OpenNode {
         budget: this.#budget,
         memory: this.#memory,
         observerPartBytes: this.#observerPartBytes,
+        checksListeners: this.#checksListeners,
         events: this.#events,
         faults: this.#faults,
         origin: this.#origin,

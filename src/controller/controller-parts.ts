@@ -7,6 +7,7 @@ import type { MemoryBudget } from "../limits/memory-budget.ts";
 import { ObserverGuard } from "../raft/progress/observer-guard.ts";
 import { Replica } from "../raft/replica.ts";
 import { Snapshots } from "../raft/storage/snapshots.ts";
+import { ListenerChecks } from "../state/brokers/listener-checks.ts";
 import { TokenHmacs } from "../state/credentials/token-hmacs.ts";
 import { KRAFT_VERSION } from "../state/features/features.ts";
 import type { NodeConfig } from "../state/model/metadata-view.ts";
@@ -56,6 +57,8 @@ export interface BuildOptions {
   readonly memory: MemoryBudget;
   /** See `NodeOptions`. */
   readonly observerPartBytes?: (() => number) | undefined;
+  /** See `NodeOptions`. */
+  readonly checksListeners: boolean;
   readonly events: EventLog;
   readonly faults: Faults;
   readonly peerMessages: PeerMessages;
@@ -103,12 +106,13 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   clock.setVoters(apachePeers.quorateVoters, nowMs);
   const leadership: Leadership = new Leadership(
     { replica, log, events },
-    (electedMs) => new ActiveController(core, electedMs),
+    (electedMs) => new ActiveController({ ...core, listenerChecks }, electedMs),
   );
   const scheduler = new Scheduler({ budget, log, leadership }, nowMs);
   const { faults, peerMessages, memory } = options;
   const logs = { events, faults, denials: new DenialLog(), audit: new AuditLog() };
   const quorum = { replica, metadata, leadership, scheduler, peerMessages, apachePeers };
+  const listenerChecks = listenerChecksOf(settings, options);
   const core = { settings, clock, budget, memory, prng, metrics, ...quorum, ...logs };
   const callers = new Callers(core);
   const authentication = new ApiAuthentication({ ...core, callers });
@@ -125,6 +129,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   const following = isFollower ? new Following({ ...core, elections }) : null;
   const parts = {
     ...core,
+    listenerChecks,
     following,
     apacheLeader: new ApacheLeader({ ...core, elections }),
     log,
@@ -140,19 +145,21 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   watchProperties(parts);
   serveIdentity(parts);
   const storageWatch = new StorageWatch(parts, options.damage, nowMs);
+  const heldBrokers = () => leadership.active?.brokers.heldBrokers ?? [];
   return {
     ...parts,
     reads: new ApiReads(parts),
     storageWatch,
     recordWatch: new RecordWatch(parts),
-    brokerWatch: new BrokerWatch({
-      guard,
-      replica,
-      faults,
-      heldBrokers: () => leadership.active?.brokers.heldBrokers ?? [],
-    }),
+    brokerWatch: new BrokerWatch({ guard, replica, faults, heldBrokers }),
     ownMembership: following ?? new OwnMembership(parts),
   };
+}
+
+/** `quorate follow` never becomes active, so it needs no checks. */
+function listenerChecksOf({ document, membership }: Settings, { checksListeners }: BuildOptions) {
+  const advertisedHost = isHosted(document) ? "localhost" : (membership.endpoints[0]?.host ?? "");
+  return new ListenerChecks(checksListeners && !document.isFollower ? { advertisedHost } : null);
 }
 
 /** What Raft needs to know from the connections to other controllers. */

@@ -7,10 +7,10 @@ import { ConnectionRank } from "../limits/connection-limit.ts";
 import type { MemoryBudget } from "../limits/memory-budget.ts";
 import { decodeControllerCall, isControllerCall } from "../protocol/controller-call.ts";
 import type { SendOrder } from "../raft/raft-outbox.ts";
-import type { EndedBy } from "../state/brokers/broker-contacts.ts";
-import type { FailureDetector } from "../state/brokers/failure-detector.ts";
+import type { ListenerChecks } from "../state/brokers/listener-checks.ts";
 import { GATEWAY_RETENTION_MS } from "./api/idempotency.ts";
 import type { ControllerConfig } from "./config/controller-config.ts";
+import { mayActAsBroker } from "./kafka/broker-connections.ts";
 import { ConnectionTokens, TOKEN_INVALID } from "./kafka/connection-tokens.ts";
 import { initialClient, KafkaConnection, type ResponseSlot } from "./kafka/kafka-connection.ts";
 import type { FrameParts } from "./kafka/kafka-requests.ts";
@@ -42,7 +42,9 @@ interface NodeConnectionsOptions {
   readonly secretSeed: Uint8Array | undefined;
   readonly calls: CallHandlers;
   /** Null until the controller is formatted, and while it recovers. */
-  readonly parts: () => (FrameParts & SaslParts) | null;
+  readonly parts: () =>
+    | (FrameParts & SaslParts & { readonly listenerChecks: ListenerChecks })
+    | null;
 }
 
 export class NodeConnections {
@@ -106,10 +108,6 @@ export class NodeConnections {
     return this.#connections.size;
   }
 
-  get #detector(): FailureDetector | undefined {
-    return this.#parts()?.leadership.active?.scope.detector;
-  }
-
   nextDeadlineMs(): number {
     return Math.min(
       this.#connectionTokens.nextDeadlineMs(),
@@ -135,7 +133,6 @@ export class NodeConnections {
       maxRequestBytes: this.#buffers.maxBytes,
     });
     this.#connections.set(connectionId, connection);
-    this.#detector?.contacts.onOpened(connection, nowMs);
     this.#connectionTokens.add(connection, nowMs);
     if (listener !== null)
       this.#idleCheckMs = Math.min(this.#idleCheckMs, nowMs + this.#config.connections.maxIdleMs);
@@ -156,10 +153,7 @@ export class NodeConnections {
 
   #raiseRank(connection: KafkaConnection, rank: number): void {
     if (rank <= connection.rank) return;
-    if (rank === ConnectionRank.VOTER) {
-      this.#buffers.remove(connection);
-      this.#detector?.contacts.onIdentified(connection.connectionId);
-    }
+    if (rank === ConnectionRank.VOTER) this.#buffers.remove(connection);
     connection.rank = rank;
     this.#outbox.push({ kind: "rank", connectionId: connection.connectionId, rank });
   }
@@ -178,6 +172,38 @@ export class NodeConnections {
     for (const connection of this.#connectionTokens.takeInvalid(parts, nowMs)) {
       this.#close(connection, TOKEN_INVALID);
     }
+    this.#checkListeners(nowMs);
+  }
+
+  #checkListeners(nowMs: number): void {
+    const parts = this.#parts();
+    if (parts === null || this.#config.brokerDisconnectGraceMs === 0) return;
+    const { listenerChecks, leadership, metadata } = parts;
+    const contacts = leadership.active?.scope.detector.contacts;
+    if (metadata.log.isRebuilding || (listenerChecks.host === null && !contacts)) return;
+    const bridgeOf = (brokerId: number): number | null => {
+      const connection = contacts?.heartbeatsOf(brokerId);
+      return connection?.isBridged ? connection.connectionId : null;
+    };
+    listenerChecks.scan(() => metadata.view(), bridgeOf, nowMs);
+    for (const check of listenerChecks.requested.splice(0))
+      this.#outbox.push({ kind: "check-listeners", ...check });
+  }
+
+  /** A bridge is believed if it may act as a broker, and so could request the fencing in a heartbeat. */
+  onListenersChecked(
+    event: Extract<NodeEvent, { kind: "listeners-checked" }>,
+    nowMs: number,
+  ): void {
+    const { report, connectionId } = event;
+    const parts = this.#parts();
+    if (parts === null || parts.metadata.log.isRebuilding) return;
+    if (connectionId !== undefined) {
+      const client = this.#connections.get(connectionId)?.client;
+      if (client === undefined || !mayActAsBroker(parts.callers, client)) return;
+    }
+    parts.listenerChecks.onReport(parts.metadata.view(), report, nowMs);
+    if (report.state === "closed") parts.leadership.active?.scope.detector.onProof(report.brokerId);
   }
 
   /** Applies connections.max.idle.ms to the clients of controller listeners. A client that waits for a response is not idle. */
@@ -278,22 +304,17 @@ export class NodeConnections {
     const bytes = connection.takeReady();
     if (bytes !== null) this.#outbox.push({ kind: "write", connectionId, bytes });
     this.#outbox.push({ kind: "close", connectionId, reason });
-    this.#remove(connectionId, "quorate");
+    this.remove(connectionId);
   }
 
-  onDisconnected(event: Extract<NodeEvent, { kind: "disconnected" }>): void {
-    const { connectionId, limit, isEndedByClient } = event;
-    const isOwn = limit !== undefined || this.#connections.get(connectionId)?.isBridged === true;
-    if (isEndedByClient === true) this.#remove(connectionId, "client");
-    else this.#remove(connectionId, isOwn ? "quorate" : "unknown");
-  }
-
-  #remove(connectionId: number, endedBy: EndedBy): void {
+  /** Forgets a connection that has ended. */
+  remove(connectionId: number): void {
     const connection = this.#connections.get(connectionId);
     if (connection === undefined) return;
     const parts = this.#parts();
+    const detector = parts?.leadership.active?.scope.detector;
     if (parts !== null)
-      this.#detector?.onConnectionEnded(connection, endedBy, parts.scheduler.nowMs);
+      detector?.onConnectionEnded(() => parts.metadata.view(), connection, parts.scheduler.nowMs);
     this.#connectionTokens.remove(connection);
     this.#sasl.remove(connection);
     this.#outbox.remove(connection);

@@ -19,6 +19,8 @@ import type { IsolateMemory } from "../limits/memory-budget.ts";
 import type { Address } from "../raft/membership/peer-endpoints.ts";
 import type { ElectionState } from "../raft/storage/election-store.ts";
 import type { EpochEnd } from "../raft/storage/raft-log.ts";
+import type { ListenerCheck } from "../state/brokers/listener-checks.ts";
+import type { ListenerReport } from "../state/brokers/listener-history.ts";
 import type { FaultCounts } from "./api/faults.ts";
 import type { FormatDocument } from "./api/format-document.ts";
 import type { ParkedState } from "./api/parked.ts";
@@ -42,16 +44,10 @@ export type NodeEvent =
   | ({ kind: "connected"; connectionId: number } & ConnectionSource)
   /** Bytes of a connection, in pieces of any size. The node may keep the array. */
   | { kind: "bytes"; connectionId: number; bytes: Uint8Array }
-  /**
-   * The last event of a connection; not sent after a `close` effect. With `limit` the host has closed it. With `isEndedByClient`
-   * the host or a bridge has seen the client close its socket. Without both, the cause is unknown.
-   */
-  | {
-      kind: "disconnected";
-      connectionId: number;
-      limit?: LimitName | undefined;
-      isEndedByClient?: boolean;
-    }
+  /** The last event of a connection; not sent after a `close` effect. With `limit` the host has closed it. */
+  | { kind: "disconnected"; connectionId: number; limit?: LimitName | undefined }
+  /** The result of `check-listeners`. With `connectionId` it is the word of a bridge, which can also come unasked. */
+  | { kind: "listeners-checked"; report: ListenerReport; connectionId?: number }
   /**
    * A request of a peer controller: a Kafka request without its length prefix, or a ConfirmLeader request
    * (`confirm-leader.ts`).
@@ -90,6 +86,8 @@ export type NodeEffect =
   | { kind: "close"; connectionId: number; reason: string }
   /** The client has authenticated, or has acted as a registered broker or as a voter. `rank` is a higher `ConnectionRank`. */
   | { kind: "rank"; connectionId: number; rank: number }
+  /** Connects to the listeners of a broker (`ListenerHistory`). The event `listeners-checked` follows unless that fails. */
+  | ({ kind: "check-listeners" } & ListenerCheck)
   | PeerCall
   | PeerReply
   | RelayedCallEffect
@@ -183,6 +181,8 @@ export interface NodeOptions {
    * memory for unsent responses fills, so that brokers that fetch together do not evict each other. No limit if absent.
    */
   observerPartBytes?: (() => number) | undefined;
+  /** The host performs `check-listeners` itself. Otherwise only bridges do. */
+  checksListeners?: boolean | undefined;
   /** The counters that the node increments. The host passes the same object to each start. */
   faultCounts?: FaultCounts | undefined;
   /** The damage that has ended the previous node on this database. This one repairs it. */

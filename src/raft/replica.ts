@@ -417,6 +417,11 @@ export class Replica {
     return role.kind === "leader" ? role.progress.size : 0;
   }
 
+  /** Ends the wait of the parked fetches of brokers. The next `takeEffects` has their responses. */
+  answerBrokerFetches(): void {
+    this.#core.parked.expire(({ isController }) => !isController);
+  }
+
   /** Drops a parked request whose connection is closed. */
   cancelRequest(token: unknown): void {
     this.#core.parked.remove(token);

@@ -1,6 +1,7 @@
 /** Parses and validates the command line: the cases, the amount of measurements, and the path of the JSON file. */
 
 import { parseArgs } from "node:util";
+import { FAULT_NAMES } from "./applications/results.ts";
 import type { Case } from "./case/case.ts";
 import { EVERY_CASE } from "./case/every-case.ts";
 import { FULL, type Plan, SMOKE } from "./plan.ts";
@@ -13,6 +14,7 @@ export const USAGE = `npm run bench -- [P1 ... P13] [options]
   --sizes <n,...>   partitions at which the growing cluster is measured (1000,10000,100000,1000000)
   --topics <n,...>  topics of the clusters of P10 (30000,60000,100000)
   --only <part>     of P10 only the "leader-changes" and waits of heartbeats, or the "comparison" with Apache
+  --faults <f,...>  of P13 only these faults, such as crash,controllerAndBroker,lostLinks
   --json <file>     path of the JSON file (test/bench/results/<time>.json)
   --against <a,...> the systems to compare with (apache,apache-without-linger,etcd)
   --ours            only Quorate
@@ -43,6 +45,7 @@ export function readOptions(args: readonly string[]): Options {
       sizes: { type: "string" },
       topics: { type: "string" },
       only: { type: "string" },
+      faults: { type: "string" },
       json: { type: "string" },
     },
   });
@@ -57,6 +60,7 @@ export function readOptions(args: readonly string[]): Options {
       sizes: values.sizes === undefined ? base.sizes : sizesOf(values.sizes, base),
       ...(values.topics === undefined ? {} : clustersOf(values.topics, base)),
       ...withoutOtherParts(values.only),
+      ...(values.faults === undefined ? {} : { faults: faultsOf(values.faults) }),
     },
     jsonPath: values.json ?? new URL(`results/${time}.json`, import.meta.url).pathname,
     against: values.ours ? [] : systemsOf(values.against),
@@ -78,6 +82,12 @@ function systemsOf(text: string | undefined): readonly string[] {
   const names = text?.split(",") ?? OTHER_SYSTEMS;
   if (names.every((name) => OTHER_SYSTEMS.includes(name))) return names;
   throw new Error(`--against takes ${OTHER_SYSTEMS.join(", ")}, not ${text}`);
+}
+
+function faultsOf(text: string): readonly string[] {
+  const names = text.split(",");
+  if (names.every((name) => FAULT_NAMES.some((known) => known === name))) return names;
+  throw new Error(`--faults takes ${FAULT_NAMES.join(", ")}, not ${text}`);
 }
 
 /** A cluster only grows, and P5 adds its brokers' own partitions at the first two sizes. */

@@ -25,6 +25,8 @@ export interface Plan {
   readonly failures: readonly FailuresPlan[];
   /** The states in which the leader changes of three processes are counted, and their number of topics. */
   readonly stability: { readonly states: readonly string[]; readonly topics: number };
+  /** Restricts P13 to these faults, and to Apache's default session. */
+  readonly faults?: readonly string[];
   readonly smoke: boolean;
 }
 

@@ -26,6 +26,8 @@ export interface BrokerOptions {
   readonly staysFenced?: boolean;
   readonly intervalMs?: number;
   readonly rack?: string;
+  /** The port that it registers, and does not open. */
+  readonly port?: number;
 }
 
 export class SimulatedBroker {
@@ -51,7 +53,12 @@ export class SimulatedBroker {
   static async start(
     home: BrokerCluster,
     brokerId: number,
-    { staysFenced = false, intervalMs = HEARTBEAT_INTERVAL_MS, rack }: BrokerOptions = {},
+    {
+      staysFenced = false,
+      intervalMs = HEARTBEAT_INTERVAL_MS,
+      rack,
+      port = 9092,
+    }: BrokerOptions = {},
   ): Promise<SimulatedBroker> {
     const broker = new SimulatedBroker(home, brokerId, intervalMs);
     broker.#wantFence = staysFenced;
@@ -59,7 +66,7 @@ export class SimulatedBroker {
       brokerId,
       clusterId: home.clusterId,
       incarnationId: uuidOf(crypto.getRandomValues(new Uint8Array(16))),
-      listeners: [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092, securityProtocol: 0 }],
+      listeners: [{ name: "PLAINTEXT", host: "127.0.0.1", port, securityProtocol: 0 }],
       features: BROKER_FEATURES,
       rack: rack ?? null,
       // The same for each incarnation: with another directory its replicas would be offline.

@@ -104,8 +104,8 @@ export interface Plan {
   readonly voterChanges?: VoterChanges;
   /** Absent when the controllers never park. Otherwise their quorate.park.idle.ms. */
   readonly parkIdleMs?: number;
-  /** The hosts report that a crashed broker has closed its connections, and the run has the episodes of `fencing/`. */
-  readonly reportsCrashes?: boolean;
+  /** The hosts check the listeners of brokers, and the run has the episodes of `fencing/`. */
+  readonly checksListeners?: boolean;
   readonly rates: Rates;
   readonly speeds: Speeds;
   /** By controller: initial clock skew. */

@@ -48,6 +48,11 @@ export interface LocalStorage {
   readonly isComplete: boolean;
 }
 
+/** The service of a local host that answers a `ListenerRequest` with a `ListenerReport`. Undefined where only bridges check. */
+export function listenerCheckerOf(env: object): HostVariables["LISTENER_CHECKER"] {
+  return (env as HostVariables).LISTENER_CHECKER;
+}
+
 /** It ignores the address: workerd connects to the one in its configuration. */
 export interface Dialer {
   connect(address: string): Socket;
@@ -58,6 +63,7 @@ interface HostVariables {
   readonly IS_SINGLE_PROCESS?: string;
   readonly CONTROLLER_ID?: string;
   readonly DIALER?: Dialer;
+  readonly LISTENER_CHECKER?: { fetch(url: string, init: RequestInit): Promise<Response> };
   readonly FORMAT_DOCUMENT?: string;
   readonly NETWORK_WARNINGS?: readonly string[];
   readonly PROCESS_OF_CONTROLLER?: ControllerProcess;

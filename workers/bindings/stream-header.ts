@@ -11,9 +11,6 @@ export interface ConnectionHeader {
   readonly principal: string | null;
 }
 
-/** The last bytes of a stream whose client has closed its socket (`host/network/front/end-reports.ts`). No Kafka frame begins like this. */
-export const END_REPORT = new TextEncoder().encode("the client has closed its socket");
-
 const LENGTH_BYTES = 4;
 const MAX_JSON_BYTES = 65_536;
 

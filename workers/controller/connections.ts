@@ -6,6 +6,7 @@ import { ConnectionLimit, ConnectionRank } from "../../src/limits/connection-lim
 import type { LimitName } from "../../src/limits/limit-counts.ts";
 import { CONNECTIONS } from "../../src/limits/limits.ts";
 import { type IsolateMemory, MemoryBudget } from "../../src/limits/memory-budget.ts";
+import type { ListenerRequest } from "../../src/state/brokers/listener-history.ts";
 import type { WakeRequest } from "./hibernation.ts";
 
 /** An open connection over TCP or WebSocket. */
@@ -22,6 +23,8 @@ export interface Connection {
   abort(reason: string): void;
   /** Tells a bridge that the voters have changed. */
   announceVoters?(): void;
+  /** Asks a bridge to check the listeners of its broker. */
+  requestCheck?(request: ListenerRequest): void;
 }
 
 class Entry {
@@ -145,6 +148,10 @@ export class Connections {
 
   announceVoters(): void {
     for (const { connection } of this.#entries.values()) connection.announceVoters?.();
+  }
+
+  requestCheck(connectionId: number, request: ListenerRequest): void {
+    this.#entries.get(connectionId)?.connection.requestCheck?.(request);
   }
 
   /** Asks each waiting request to wake the controller. Returns false, and asks none, if some connection needs it awake. */

@@ -130,8 +130,8 @@ export class ControllerObject
     this.#sockets.onMessage(socket, data);
   }
 
-  override webSocketClose(socket: WebSocket, code: number): void {
-    this.#sockets.onClose(socket, code);
+  override webSocketClose(socket: WebSocket): void {
+    this.#sockets.onClose(socket);
   }
 
   override webSocketError(socket: WebSocket): void {

@@ -58,8 +58,7 @@ export class WakeRequest {
 /** Receives the events of a WebSocket. */
 export interface SocketListener {
   onMessage(data: unknown): void;
-  /** Without a code after an error. */
-  onClose(code?: number): void;
+  onClose(): void;
 }
 
 /** The hibernatable WebSockets of one instance of an object. The platform delivers their events to methods of the object. */
@@ -97,7 +96,7 @@ export class HibernatableSockets {
     if (count > MAX_LATE_MESSAGES) this.#ctx.abort("A client keeps sending on a closed WebSocket");
   }
 
-  onClose(socket: WebSocket, code?: number): void {
-    this.#listeners.get(socket)?.onClose(code);
+  onClose(socket: WebSocket): void {
+    this.#listeners.get(socket)?.onClose();
   }
 }

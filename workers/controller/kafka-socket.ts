@@ -7,12 +7,13 @@ import { copyOf } from "../../src/base/byte-slab.ts";
 import { concatBytes } from "../../src/base/concat-bytes.ts";
 import type { VerifiedCredentials } from "../../src/controller/api/request-identity.ts";
 import type { ConnectionSource } from "../../src/controller/kafka/kafka-connection.ts";
-import { type ConnectionHeader, END_REPORT, readStreamHeader } from "../bindings/stream-header.ts";
+import type { ListenerReport } from "../../src/state/brokers/listener-history.ts";
+import { type ConnectionHeader, readStreamHeader } from "../bindings/stream-header.ts";
 import type { Connection } from "./connections.ts";
 import { type HibernatableSockets, type SocketListener, WAKE } from "./hibernation.ts";
 import { errorText } from "./log.ts";
 import { firstBuffer, nextBuffer } from "./read-buffer.ts";
-import { CLIENT_ENDED_CODE, WebSocketConnection } from "./websocket-connection.ts";
+import { CHECKS_HEADER, readReport, WebSocketConnection } from "./websocket-connection.ts";
 
 const CLOSE_TIMEOUT_MS = 10_000;
 /** Messages that can be on their way when the controller closes a WebSocket. */
@@ -36,7 +37,9 @@ export interface ConnectionHandler {
   /** Resolves when the connection may be read again. */
   received(connectionId: number, bytes: Uint8Array): Promise<void>;
   /** See the event `disconnected`. */
-  closed(connectionId: number, isEndedByClient?: boolean): void;
+  closed(connectionId: number): void;
+  /** See the event `listeners-checked`. */
+  reported(connectionId: number, report: ListenerReport): void;
   /** A bridge has sent the message that a sleeping controller has asked for. */
   woken(): void;
 }
@@ -48,17 +51,10 @@ export async function serveTcp(socket: Socket, handler: ConnectionHandler): Prom
   if (source === null) return socket.close().catch(() => undefined);
   const connection = new TcpConnection(socket);
   const connectionId = handler.opened(connection, source);
-  const isBehindFront = source.listener !== undefined;
-  let isEndedByClient = false;
   const readAll = async (): Promise<void> => {
     for (let buffer = firstBuffer(); ; ) {
       const { value, done } = await reader.read(buffer);
-      if (done || value === undefined) {
-        isEndedByClient = !isBehindFront && !connection.isClosing;
-        return;
-      }
-      isEndedByClient = isBehindFront && isEndReport(value);
-      if (isEndedByClient) return;
+      if (done || value === undefined) return;
       // Copied, because the buffer is reused and the node may keep the bytes.
       await handler.received(connectionId, copyOf(value));
       await connection.whenWritten();
@@ -71,13 +67,9 @@ export async function serveTcp(socket: Socket, handler: ConnectionHandler): Prom
   } catch {
     // A reset or an abort ends the connection too.
   } finally {
-    handler.closed(connectionId, isEndedByClient);
+    handler.closed(connectionId);
     connection.close("closed by the client");
   }
-}
-
-function isEndReport(bytes: Uint8Array): boolean {
-  return bytes.length === END_REPORT.length && bytes.every((byte, i) => byte === END_REPORT[i]);
 }
 
 /** Copies the bytes in both directions, with backpressure, until the controller closes or one side fails. */
@@ -103,7 +95,7 @@ export function serveWebSocket(
   const listener = listenerOf(connection, handler, connectionId);
   if (hibernatable === null) {
     server.addEventListener("message", ({ data }) => listener.onMessage(data));
-    server.addEventListener("close", ({ code }) => listener.onClose(code));
+    server.addEventListener("close", () => listener.onClose());
     server.addEventListener("error", () => listener.onClose());
   } else hibernatable.listen(server, listener);
   return new Response(null, { status: 101, webSocket: client });
@@ -124,6 +116,15 @@ function listenerOf(
       void handler.received(connectionId, bytes).then(() => connection.limits.onHandled(length));
     }
   };
+  const receiveText = (text: string): void => {
+    const report = readReport(text);
+    // A report is an event, so it counts like a small message.
+    const excess = report && connection.limits.onMessage(0);
+    if (excess !== null) connection.abort(excess);
+    else if (report !== null) handler.reported(connectionId, report);
+    else if (text === WAKE && connection.wake?.onAnswer()) handler.woken();
+    else if (!connection.confirm(text)) connection.close("binary messages only", UNSUPPORTED_DATA);
+  };
   let lateMessages = 0;
   return {
     onMessage(data) {
@@ -134,12 +135,10 @@ function listenerOf(
         return;
       }
       if (data instanceof ArrayBuffer) receive(new Uint8Array(data));
-      else if (data === WAKE && connection.wake?.onAnswer()) handler.woken();
-      else if (!connection.confirm(String(data)))
-        connection.close("binary messages only", UNSUPPORTED_DATA);
+      else receiveText(String(data));
       if (connection.isClosed) handler.closed(connectionId);
     },
-    onClose: (code) => handler.closed(connectionId, code === CLIENT_ENDED_CODE),
+    onClose: () => handler.closed(connectionId),
   };
 }
 
@@ -162,7 +161,7 @@ function sourceOf(headers: Headers): ConnectionSource {
   const host = headers.get(HOST_HEADER);
   const credentials = headers.get(CREDENTIALS_HEADER);
   return {
-    isBridged: true,
+    isBridged: headers.has(CHECKS_HEADER),
     ...(host === null ? {} : { host }),
     ...(credentials === null ? {} : { credentials: readCredentials(credentials) }),
   };

@@ -25,11 +25,13 @@ import type {
 } from "../../src/controller/node-event.ts";
 import { ConnectionRank } from "../../src/limits/connection-limit.ts";
 import type { LimitName } from "../../src/limits/limit-counts.ts";
+import type { ListenerCheck } from "../../src/state/brokers/listener-checks.ts";
+import type { ListenerReport } from "../../src/state/brokers/listener-history.ts";
 import { repliesOfCall } from "../bindings/batched-reads.ts";
 import type { RelayedCall } from "../bindings/controller-rpc.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import { clusterField, clusterKeyOf, controllerProperties, type Env } from "../bindings/env.ts";
-import { hostOf, isCloudflare, localStorageOf } from "../bindings/host.ts";
+import { hostOf, isCloudflare, listenerCheckerOf, localStorageOf } from "../bindings/host.ts";
 import { type HostFaults, hostFaultsOf } from "../bindings/host-faults.ts";
 import { readClock } from "../bindings/system-clock.ts";
 import { learnVoters, type VoterView, viewOf } from "../bindings/voter-view.ts";
@@ -138,6 +140,7 @@ export class Runtime implements ConnectionHandler {
       properties,
       isolateMemory,
       observerPartBytes: () => this.#connections.partBytes(this.#lastNowMs),
+      checksListeners: listenerCheckerOf(env) !== undefined,
       faultCounts: this.#faults.counts,
       damage: this.#faults.takeDamage(),
       isStorageComplete: runtimeOptions.isStorageComplete,
@@ -225,11 +228,15 @@ export class Runtime implements ConnectionHandler {
     return promise;
   }
 
-  closed(connectionId: number, isEndedByClient = false): void {
+  closed(connectionId: number): void {
     const connection = this.#connections.remove(connectionId);
     if (connection === null) return;
     connection.close("closed by the client");
-    this.#enqueue({ kind: "disconnected", connectionId, isEndedByClient });
+    this.#enqueue({ kind: "disconnected", connectionId });
+  }
+
+  reported(connectionId: number, report: ListenerReport): void {
+    this.#enqueue({ kind: "listeners-checked", connectionId, report });
   }
 
   woken(): void {
@@ -383,6 +390,9 @@ export class Runtime implements ConnectionHandler {
       case "rank":
         this.#connections.setRank(effect.connectionId, effect.rank);
         break;
+      case "check-listeners":
+        void this.#checkListeners(effect);
+        break;
       case "peer-call":
         this.#peers.call(effect, nowMs);
         break;
@@ -408,6 +418,15 @@ export class Runtime implements ConnectionHandler {
         if (effect.event === "voters-changed" || effect.event === "role-changed")
           this.#updateView();
     }
+  }
+
+  async #checkListeners({ request, bridgeId }: ListenerCheck): Promise<void> {
+    if (bridgeId !== null) return this.#connections.requestCheck(bridgeId, request);
+    const report = await listenerCheckerOf(this.#env)
+      ?.fetch("http://host/", { method: "POST", body: JSON.stringify(request) })
+      .then((response) => response.json() as Promise<ListenerReport>)
+      .catch(() => undefined);
+    if (report !== undefined) this.#enqueue({ kind: "listeners-checked", report });
   }
 
   /** Ends everything that keeps the object in memory. Callers retry, and so wake the controller. */

@@ -4,6 +4,11 @@
 
 import { UNCOUNTED_BYTES } from "../../src/limits/buffer-limit.ts";
 import { PREFIX_BYTES } from "../../src/protocol/frame-splitter.ts";
+import type {
+  ListenerReport,
+  ListenerRequest,
+  ListenerState,
+} from "../../src/state/brokers/listener-history.ts";
 import type { Connection } from "./connections.ts";
 import { WakeRequest } from "./hibernation.ts";
 import { MessageLimits } from "./message-limits.ts";
@@ -13,11 +18,20 @@ export const ECHO_HEADER = "Quorate-Echo";
 /** A client with this header, with any value, also gets the text `VOTERS_CHANGED`. It must not echo that one. */
 export const VOTERS_HEADER = "Quorate-Voters";
 export const VOTERS_CHANGED = "voters-changed";
-/**
- * The close code by which a bridge reports that its client has ended the TCP connection and opened no other. Any other end of a
- * WebSocket says nothing about the client. RFC 6455 leaves the codes from 4000 on to applications.
- */
-export const CLIENT_ENDED_CODE = 4000;
+/** A client with this header, with any value, also gets texts of `CHECK_PREFIX` and a `ListenerRequest`, and answers with `reportText`. */
+export const CHECKS_HEADER = "Quorate-Checks";
+export const CHECK_PREFIX = "check ";
+
+export function reportText({ brokerId, epoch, state }: ListenerReport): string {
+  return `listeners ${brokerId} ${epoch} ${state}`;
+}
+
+/** Null for any other text. */
+export function readReport(text: string): ListenerReport | null {
+  const match = /^listeners (\d{1,10}) (\d{1,15}) (open|closed|unknown)$/.exec(text);
+  if (match === null) return null;
+  return { brokerId: Number(match[1]), epoch: Number(match[2]), state: match[3] as ListenerState };
+}
 
 const NORMAL_CLOSURE = 1000;
 const POLICY_VIOLATION = 1008;
@@ -75,6 +89,10 @@ export class WebSocketConnection implements Connection {
 
   announceVoters(): void {
     if (this.#followsVoters) this.#send(VOTERS_CHANGED);
+  }
+
+  requestCheck(request: ListenerRequest): void {
+    this.#send(CHECK_PREFIX + JSON.stringify(request));
   }
 
   /** Handles a text message of the client. Returns false unless it is the next echo. */

@@ -11,7 +11,7 @@ interface ForwardOptions {
 
 /**
  * Forwards bytes in both directions, with backpressure. A peer that has closed its side still gets its responses, but cannot
- * keep a connection that workerd has ended. An error on one side closes the other. The caller forwards the end of `network`.
+ * keep a connection that workerd has ended. An error on one side closes the other.
  */
 export function forward(
   network: Socket,
@@ -46,6 +46,6 @@ export function forward(
     clearTimeout(unreadTimer);
     workerd.destroy();
   });
-  network.pipe(workerd, { end: false });
+  network.pipe(workerd);
   workerd.pipe(network, { end: false });
 }

@@ -10,7 +10,6 @@ import { encodeResponseFrame } from "../../../src/protocol/request-frame.ts";
 import { type ConnectionHeader, encodeHeader } from "../../../workers/bindings/stream-header.ts";
 import { API_VERSIONS_REQUEST } from "../../../workers/machine/dial.ts";
 import { Acceptor, type Front, type FrontOptions, TCP_OPTIONS } from "./acceptor.ts";
-import { EndReports } from "./end-reports.ts";
 import { forward } from "./forward.ts";
 import { connectToWorkerd } from "./workerd-socket.ts";
 
@@ -44,8 +43,6 @@ export function watchForDialer(socket: Socket): () => void {
 export interface KafkaFrontOptions extends FrontOptions {
   /** max.connection.creation.rate; no limit by default. */
   readonly acceptsPerSecond?: number;
-  /** quorate.broker.disconnect.grace.ms; 0 by default. */
-  readonly disconnectGraceMs?: number;
 }
 
 /**
@@ -54,13 +51,11 @@ export interface KafkaFrontOptions extends FrontOptions {
  */
 export function startKafkaFront(options: KafkaFrontOptions): Promise<Front> {
   const { listener, tls, socketPath, acceptsPerSecond = 0 } = options;
-  const ends = new EndReports(options.disconnectGraceMs ?? 0);
   const acceptor: Acceptor = new Acceptor(options, ({ socket, host, principal }) => {
     const workerd = connectToWorkerd(socketPath);
     workerd.write(encodeHeader({ listener, host, principal } satisfies ConnectionHeader));
     const { unreadTimeoutMs } = acceptor.limits;
     forward(socket, workerd, { closeUnanswered: watchForDialer(socket), unreadTimeoutMs });
-    ends.forwardEnd(socket, workerd);
     if (tls === null)
       socket.once("data", (bytes: Buffer) => acceptor.checkFirstBytes(socket, bytes));
   });
@@ -73,7 +68,6 @@ export function startKafkaFront(options: KafkaFrontOptions): Promise<Front> {
   }
   // A TCP server stands before the TLS server, so that the rate also delays the handshakes.
   const server = createServer({ ...TCP_OPTIONS, pauseOnConnect: true });
-  server.on("connection", (tcp) => ends.onAccepted(tcp));
   return acceptor.listen(server.on("connection", withinRate(acceptsPerSecond, accept)));
 }
 

@@ -7,6 +7,7 @@ import type { Prng } from "../../base/prng.ts";
 import type { Steps } from "../../base/steps.ts";
 import { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
 import { FailureDetector } from "../../state/brokers/failure-detector.ts";
+import type { ListenerChecks } from "../../state/brokers/listener-checks.ts";
 import { isMaintenanceChanging } from "../../state/brokers/maintenance-progress.ts";
 import { MutationQuotas } from "../../state/quotas/mutation-quota.ts";
 import { administratorProblem } from "../config/administrator.ts";
@@ -30,6 +31,7 @@ interface ActiveParts extends PipelineParts {
   readonly prng: Prng;
   readonly events: EventLog;
   readonly apachePeers: ApachePeers;
+  readonly listenerChecks: ListenerChecks;
 }
 
 /** Enough for the voters to fetch the first records of an epoch. */
@@ -53,7 +55,7 @@ export class ActiveController {
     const { config } = settings;
     const pipeline = new CommitPipeline(parts);
     const sessions = new BrokerSessions(config.brokerSessionTimeoutMs);
-    const detector = new FailureDetector(config, sessions);
+    const detector = new FailureDetector(config, sessions, parts.listenerChecks);
     const mutationQuotas = new MutationQuotas({
       windowNum: config.quotaWindowNum,
       windowSizeMs: config.quotaWindowSizeMs,
@@ -64,7 +66,7 @@ export class ActiveController {
     const own = { sessions, detector, mutationQuotas, pipeline, voters: () => replica.voters() };
     this.scope = { settings, metadata, clock, prng, budget, apachePeers, ...own };
     this.transfer = new LeadershipTransfer(parts);
-    this.brokers = new BrokerMonitor(this.scope, nowMs);
+    this.brokers = new BrokerMonitor(this.scope, () => replica.answerBrokerFetches(), nowMs);
     this.#executor = new OperationExecutor(parts, this.scope);
     this.#tasks = new PeriodicTasks(controllerTasks(this.scope), nowMs);
   }

@@ -32,6 +32,7 @@ export class BrokerMonitor {
   readonly #scope: DecisionScope;
   readonly #sessions: BrokerSessions;
   readonly #sessionTimeoutMs: number;
+  readonly #answerFetches: () => void;
   /** When broker sessions are checked next. */
   #nextCheckMs: number;
   /** A step is queued and has not run yet. */
@@ -44,10 +45,12 @@ export class BrokerMonitor {
   heldBrokers: readonly BrokerState[] = [];
 
   /** Gives every unfenced broker a full session. */
-  constructor(scope: DecisionScope, nowMs: number) {
+  constructor(scope: DecisionScope, answerFetches: () => void, nowMs: number) {
     this.#scope = scope;
+    this.#answerFetches = answerFetches;
     this.#sessions = scope.sessions;
     this.#sessionTimeoutMs = scope.settings.config.brokerSessionTimeoutMs;
+    scope.detector.activate(scope.metadata.view(), nowMs);
     this.#sessions.activate(scope.metadata.view().brokers(), nowMs);
     // Finishes the leader elections that the previous active controller left undone.
     this.#sessions.leaderless.restart(FIRST_PARTITION);
@@ -94,7 +97,7 @@ export class BrokerMonitor {
     }
     this.#wasPaused = false;
     const context = departureContext(this.#scope, nowMs);
-    const gone = detector.takeGoneBroker(view, nowMs);
+    const gone = detector.takeGoneBroker(view, nowMs, this.#answerFetches);
     const fencing = gone ? decideFenceGoneBroker(view, gone, context) : this.#check(view, context);
     const decision: Pick<Decision<null>, "records" | "cause"> | null =
       this.#sessions.apply(fencing ?? decideNextDeparture(view, context)) ??

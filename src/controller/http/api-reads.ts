@@ -332,6 +332,7 @@ export class ApiReads {
         allowedNames: this.#allowedNames,
         plans: this.#plans,
         sessions: leadership.active?.scope.sessions,
+        detector: leadership.active?.scope.detector,
         counts() {
           metadata.log.counter.onCommit(metadata.committedEndOffset);
           return metadata.log.counter.countsAt(offset, () => metadata.committedView(), nowMs);

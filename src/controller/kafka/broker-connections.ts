@@ -1,6 +1,7 @@
 /** Recognizes the connections of registered brokers, which the failure detector watches and a limit on connections evicts last. */
 
 import { AclOperation } from "../../protocol/acl-vocabulary.ts";
+import type { ContactConnection } from "../../state/brokers/broker-contacts.ts";
 import { onCluster } from "../authorization/authorization.ts";
 import type { ConnectionClient } from "../authorization/callers.ts";
 import type { DecodedRequest, FrameParts } from "./kafka-requests.ts";
@@ -26,6 +27,10 @@ export function isFromBroker(
   const senderId = senderIdOf(body);
   const isNamed = senderId >= 0 && metadata.view().broker(senderId) !== null;
   if (!isNamed && api !== "envelope") return false;
+  return mayActAsBroker(callers, client);
+}
+
+export function mayActAsBroker(callers: FrameParts["callers"], client: ConnectionClient): boolean {
   const caller = callers.ofConnection(client, { request: "", clientId: "" });
   return caller.authorize(onCluster(AclOperation.CLUSTER_ACTION), { quiet: true });
 }
@@ -35,19 +40,18 @@ export function observeContact(
   parts: FrameParts,
   request: DecodedRequest,
   client: ConnectionClient,
-  connectionId: number,
+  connection: ContactConnection,
 ): void {
   const { api, body } = request;
   const contacts = parts.leadership.active?.scope.detector.contacts;
-  if (contacts === undefined || body === null || api === "apiVersions") return;
-  contacts.onIdentified(connectionId);
+  if (contacts === undefined || body === null) return;
   const isFetch = api === "fetch" || api === "fetchSnapshot";
   if ((!isFetch && api !== "brokerHeartbeat") || !isFromBroker(parts, request, client)) return;
   const brokerId = senderIdOf(body);
   const epoch = Number((body as Sender).brokerEpoch);
-  if (isFetch) contacts.onFetch(connectionId, brokerId, parts.scheduler.nowMs);
+  if (isFetch) contacts.onFetch(connection, brokerId, parts.scheduler.nowMs);
   else if (parts.metadata.view().broker(brokerId)?.epoch === epoch)
-    contacts.onHeartbeat(connectionId, brokerId, epoch);
+    contacts.onHeartbeat(connection, brokerId);
 }
 
 /** -1 for a request that names no sender. */

@@ -45,7 +45,7 @@ export interface ConnectionSource {
   readonly listener?: string | undefined;
   /** The mapped subject of the verified client certificate, such as "User:CN=a"; absent without one. */
   readonly certificatePrincipal?: string | undefined;
-  /** True for a WebSocket. */
+  /** True for the WebSocket of a bridge that checks the listeners of its brokers. */
   readonly isBridged?: boolean | undefined;
 }
 

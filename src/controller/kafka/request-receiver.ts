@@ -124,7 +124,7 @@ export class RequestReceiver {
     if (connection.rank < ConnectionRank.BROKER && isFromBroker(parts, request, sender))
       onBroker(connection);
     if (!connection.isClosed && connection.rank < ConnectionRank.VOTER)
-      observeContact(parts, request, sender, connection.connectionId);
+      observeContact(parts, request, sender, connection);
     return request.api;
   }
 

@@ -5,6 +5,7 @@ import type { Steps } from "../../base/steps.ts";
 import type { InputOf } from "../../limits/call-input.ts";
 import type { AuthorizedAction } from "../../state/acls/authorizer.ts";
 import type { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
+import type { FailureDetector } from "../../state/brokers/failure-detector.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
 import type { ClusterCounts } from "../../state/table/cluster-counts.ts";
 import type { QuorumDescription } from "../api/read-result.ts";
@@ -31,6 +32,7 @@ export interface ReadContext {
   readonly sessions:
     | Pick<BrokerSessions, "isOverdue" | "maxHeartbeatAgeMs" | "sinceContactMs">
     | undefined;
+  readonly detector?: Pick<FailureDetector, "canCheck"> | undefined;
   quorum(): QuorumDescription;
   /** The counts at the offset of the read; null when they have to be counted. */
   counts(): ClusterCounts | null;

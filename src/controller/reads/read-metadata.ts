@@ -78,13 +78,16 @@ export const clusterReads = {
   heartbeats: metadataRead({
     input: {},
     permission: describeCluster,
-    run(view, _, { sessions, nowMs }) {
+    run(view, _, { sessions, detector, nowMs }) {
       const ages = view.brokers().map((broker) => {
         const ageMs = sessions?.sinceContactMs(broker, nowMs) ?? null;
         // A heartbeat can arrive while the read waits for its barrier.
         return [broker.brokerId, ageMs === null ? null : Math.max(Math.round(ageMs), 0)] as const;
       });
-      return { agesMs: Object.fromEntries(ages) };
+      const checks = view
+        .brokers()
+        .map((broker) => [broker.brokerId, detector?.canCheck(broker) ?? null] as const);
+      return { agesMs: Object.fromEntries(ages), canCheck: Object.fromEntries(checks) };
     },
   }),
   topics: metadataRead({

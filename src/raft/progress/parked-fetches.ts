@@ -77,6 +77,12 @@ export class ParkedFetches {
     return taken;
   }
 
+  /** Makes the matching fetches due. */
+  expire(matches: (fetch: PendingFetch) => boolean): void {
+    for (const fetch of this.#byToken.values()) if (matches(fetch)) fetch.deadlineMs = 0;
+    this.#nextDeadlineMs = 0;
+  }
+
   remove(token: unknown): void {
     this.#byToken.delete(token);
   }

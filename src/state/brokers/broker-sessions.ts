@@ -14,6 +14,8 @@ import type { BrokerChanges, SessionChange } from "./session-change.ts";
 interface Session {
   readonly epoch: number;
   lastContactMs: number;
+  /** Absent before the first heartbeat to this controller. */
+  lastHeartbeatMs?: number;
   /** The failure detector has concluded that the process has ended. A heartbeat disproves that. */
   isGone: boolean;
   /** The offset of the last record that the broker has applied, from its heartbeats; -1 before the first one. */
@@ -103,6 +105,7 @@ export class BrokerSessions {
     session.lastContactMs = Math.max(session.lastContactMs, nowMs);
     session.metadataOffset = metadataOffset;
     session.isGone = false;
+    session.lastHeartbeatMs = nowMs;
   }
 
   /** The process of this incarnation has ended, so its session no longer keeps the next one from registering. */
@@ -266,6 +269,13 @@ export class BrokerSessions {
   lastContactMs({ brokerId, epoch }: BrokerState): number {
     const session = this.#sessions.get(brokerId);
     return session?.epoch === epoch ? session.lastContactMs : Number.NEGATIVE_INFINITY;
+  }
+
+  /** Unlike `lastContactMs`, an election or a pause does not change it. -Infinity without a heartbeat. */
+  lastHeartbeatMs({ brokerId, epoch }: BrokerState): number {
+    const session = this.#sessions.get(brokerId);
+    const atMs = session?.epoch === epoch ? session.lastHeartbeatMs : undefined;
+    return atMs ?? Number.NEGATIVE_INFINITY;
   }
 
   #session(brokerId: number, epoch: number, nowMs: number): Session {

@@ -1,21 +1,15 @@
 /**
- * Decides when a broker counts as failed: now, because its process has closed its connections; at the end of its session, as in
+ * Decides when a broker counts as failed: now, on proof that its process has ended; at the end of its session, as in
  * Kafka; or later, because all brokers have fallen silent together. docs/operating/broker-failures.md explains the rules.
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
 import type { BrokerState, MetadataView } from "../model/metadata-view.ts";
-import {
-  BrokerContacts,
-  type ContactConnection,
-  type Disconnection,
-  type EndedBy,
-  isSteady,
-  MAX_FETCH_GAP_MS,
-  SETTLING_MS,
-} from "./broker-contacts.ts";
+import { BrokerContacts, type ContactConnection } from "./broker-contacts.ts";
 import type { ExpiryCause } from "./broker-departures.ts";
 import type { BrokerSessions } from "./broker-sessions.ts";
+import type { ListenerChecks } from "./listener-checks.ts";
+import { SUSPICION_MS } from "./listener-history.ts";
 
 interface DetectorConfig {
   readonly brokerSessionTimeoutMs: number;
@@ -26,17 +20,24 @@ interface DetectorConfig {
 }
 
 /** Why a broker without connections keeps its session. */
-type Doubt = "not-closed-by-broker" | "unsteady" | "several-brokers" | "flapping" | "reconnecting";
+type Doubt = "no-proof" | "several-brokers" | "flapping";
 
+/** A broker has no connection to this controller. */
 interface Suspicion {
-  readonly disconnection: Disconnection;
+  readonly epoch: number;
+  readonly sinceMs: number;
+  /** False for a broker that has not reached this controller since its election. */
+  readonly wasConnected: boolean;
   dueMs: number;
+  hasAskedOthers?: true;
 }
 
-/** A broker may ask another voter before it returns, with TCP, TLS, ApiVersions and SASL. */
-const RECONNECT_ROUND_TRIPS = 8;
-/** How long early fencing stays off for an incarnation that has survived one. */
-const MISTAKE_MEMORY_MS = 600_000;
+/** The first pause between two checks of a suspect, and the interval at which the other brokers are awaited. */
+const POLL_MS = 20;
+/** More suspects are not checked, because they prevent each other's fencing. After an election all brokers are suspects. */
+const MAX_CHECKED_SUSPECTS = 4;
+/** Three times the wait of the fetch of a stock broker. */
+const MAX_FETCH_GAP_MS = 1500;
 /** How long the other brokers are held after the first one has returned. */
 const RETURN_WAIT_MS = 30_000;
 /** The longest time for which a sleeping controller does not check the sessions. */
@@ -49,10 +50,11 @@ export class FailureDetector {
   readonly contacts = new BrokerContacts();
   readonly #config: DetectorConfig;
   readonly #sessions: BrokerSessions;
+  readonly #listeners: ListenerChecks;
   /** By broker id. */
   readonly #suspicions = new SeededMap<number, Suspicion>();
-  /** By broker id: until when a further disconnection of the incarnation counts as flapping. */
-  readonly #flapping = new SeededMap<number, { epoch: number; untilMs: number }>();
+  /** By broker id, the last epoch that has counted as gone. If that incarnation still runs, its listeners prove nothing. */
+  readonly #goneEpochs = new SeededMap<number, number>();
   #lastEarlyFencingMs = NEVER;
   /** The last time at which all unfenced brokers were silent. */
   #allSilentMs = NEVER;
@@ -61,66 +63,79 @@ export class FailureDetector {
   /** The end of the last sleep. A silence that is found then may be a stall of this process, with heartbeats waiting to be read. */
   wokenMs = NEVER;
 
-  constructor(config: DetectorConfig, sessions: BrokerSessions) {
+  constructor(config: DetectorConfig, sessions: BrokerSessions, listeners: ListenerChecks) {
     this.#config = config;
     this.#sessions = sessions;
+    this.#listeners = listeners;
   }
 
-  /** Starts the grace period if a broker has lost its last connection. */
-  onConnectionEnded(connection: ContactConnection, by: EndedBy, nowMs: number): void {
-    const disconnection = this.contacts.onEnded(connection, { by, atMs: nowMs });
-    const graceMs = this.#config.brokerDisconnectGraceMs;
-    if (disconnection === null || graceMs === 0) return;
-    const { brokerId, isBridged, fetchEnd, rhythm } = disconnection;
-    const earlier = this.#suspicions.get(brokerId)?.disconnection;
-    if (earlier !== undefined) this.#distrust(earlier, nowMs + this.#config.brokerSessionTimeoutMs);
-    const waitMs = Math.max(graceMs, Math.ceil(RECONNECT_ROUND_TRIPS * rhythm.turnaroundMs));
-    // A bridge has waited for a new connection before its report.
-    const endMs = fetchEnd.atMs + (isBridged ? waitMs / 2 : waitMs);
-    this.#suspicions.set(brokerId, { disconnection, dueMs: Math.max(endMs, nowMs + graceMs / 5) });
+  /** A broker may have crashed together with the previous active controller. */
+  activate(view: MetadataView, nowMs: number): void {
+    for (const broker of unfencedBrokers(view)) this.#suspect(broker, false, nowMs);
   }
 
-  /** The end of the next grace period; Infinity without one. */
+  onConnectionEnded(
+    viewOf: () => MetadataView,
+    connection: ContactConnection,
+    nowMs: number,
+  ): void {
+    const brokerId = this.contacts.onEnded(connection);
+    const broker = brokerId === null ? null : viewOf().broker(brokerId);
+    if (broker !== null) this.#suspect(broker, true, nowMs);
+  }
+
+  /** To be called when `ListenerChecks` has got a proof. */
+  onProof(brokerId: number): void {
+    const suspicion = this.#suspicions.get(brokerId);
+    if (suspicion !== undefined) suspicion.dueMs = 0;
+  }
+
+  /** When a suspect is examined next; Infinity without one. */
   nextDeadlineMs(): number {
     let deadlineMs = Number.POSITIVE_INFINITY;
     for (const { dueMs } of this.#suspicions.values()) deadlineMs = Math.min(deadlineMs, dueMs);
     return deadlineMs;
   }
 
-  /** Ends the grace periods that are due. Returns an unfenced broker whose process is gone, or null. */
-  takeGoneBroker(view: MetadataView, nowMs: number): BrokerState | null {
-    for (const [brokerId, suspicion] of [...this.#suspicions]) {
-      if (nowMs < suspicion.dueMs) continue;
-      const { disconnection } = suspicion;
-      const broker = view.broker(brokerId);
-      const verdict = this.#judge(suspicion, view, nowMs);
-      if (verdict === "undecided") {
-        suspicion.dueMs = nowMs + this.#config.brokerDisconnectGraceMs / 2;
-        continue;
+  /**
+   * Examines the suspects that are due. Returns an unfenced broker whose process is gone, or null. `askOthers` must answer the
+   * waiting fetches of brokers, whose next ones then show that they run.
+   */
+  takeGoneBroker(view: MetadataView, nowMs: number, askOthers: () => void): BrokerState | null {
+    for (const [broker, suspicion] of this.#dueSuspects(view, nowMs)) {
+      const doubt = this.#doubtAbout(broker, suspicion, view, nowMs);
+      const graceEndMs = suspicion.sinceMs + this.#config.brokerDisconnectGraceMs;
+      if (doubt === "several-brokers" && !suspicion.hasAskedOthers) {
+        suspicion.hasAskedOthers = true;
+        askOthers();
       }
-      this.#suspicions.delete(brokerId);
-      const memoryMs = verdict === "gone" ? MISTAKE_MEMORY_MS : this.#config.brokerSessionTimeoutMs;
-      this.#distrust(disconnection, nowMs + memoryMs);
-      if (broker === null || verdict === "obsolete") continue;
-      if (verdict === "gone") this.#sessions.onGone(broker);
-      if (broker.fenced) continue;
-      if (verdict === "gone") {
+      if (doubt === null && nowMs >= graceEndMs) {
+        this.#suspicions.delete(broker.brokerId);
+        this.#goneEpochs.set(broker.brokerId, broker.epoch);
+        this.#sessions.onGone(broker);
+        if (broker.fenced) continue;
         this.#lastEarlyFencingMs = nowMs;
         return broker;
       }
-      this.#sessions.events.onDisconnected(broker, verdict);
+      if (doubt === null) suspicion.dueMs = graceEndMs;
+      else this.#postpone(broker, suspicion, { doubt, view, nowMs });
     }
     return null;
   }
 
-  /** The number of unfenced brokers that would count as gone if they closed their connections now. */
+  /** Whether a crash of the broker could be proven; null if it is fenced or has no Kafka connection, and without early fencing. */
+  canCheck(broker: BrokerState): boolean | null {
+    const isOff = this.#config.brokerDisconnectGraceMs === 0 || broker.fenced;
+    if (isOff || this.contacts.heartbeatsOf(broker.brokerId) === null) return null;
+    return this.#listeners.isOpen(broker) && !this.#hasSurvived(broker);
+  }
+
+  /** The number of brokers that would be fenced early if one of them crashed now. */
   watchedCount(view: MetadataView, nowMs: number): number {
     const unfenced = unfencedBrokers(view);
-    if (this.#config.brokerDisconnectGraceMs === 0 || this.#hasOtherFailure(unfenced, nowMs, nowMs))
+    if (this.#hasFencedLately(nowMs) || unfenced.some((one) => this.#isOverdue(one, nowMs)))
       return 0;
-    const isWatched = (broker: BrokerState): boolean =>
-      this.contacts.isSteadilyConnected(broker.brokerId, nowMs) && !this.#isFlapping(broker, nowMs);
-    return unfenced.filter(isWatched).length;
+    return unfenced.filter((broker) => this.canCheck(broker)).length;
   }
 
   /**
@@ -131,7 +146,8 @@ export class FailureDetector {
     if (this.#config.brokerSilenceHoldMs < MAX_SLEEP_MS || this.#suspicions.size > 0) return false;
     const unfenced = unfencedBrokers(view);
     const isHealthy = (broker: BrokerState): boolean =>
-      this.contacts.isSteadilyConnected(broker.brokerId, nowMs) && !this.#isOverdue(broker, nowMs);
+      this.contacts.hasFetchedSince(broker.brokerId, nowMs - MAX_FETCH_GAP_MS) &&
+      !this.#isOverdue(broker, nowMs);
     return unfenced.length > 0 && unfenced.length <= MAX_SLEEP_BROKERS && unfenced.every(isHealthy);
   }
 
@@ -185,74 +201,83 @@ export class FailureDetector {
     return this.#sessions.lastContactMs(broker) < this.#allSilentMs;
   }
 
-  #judge(
-    { disconnection, dueMs }: Suspicion,
-    view: MetadataView,
-    nowMs: number,
-  ): Doubt | "gone" | "undecided" | "obsolete" {
-    const { brokerId, epoch, heartbeatEnd, fetchEnd, rhythm } = disconnection;
-    const broker = view.broker(brokerId);
-    if (broker?.epoch !== epoch || this.contacts.hasReturned(disconnection)) return "obsolete";
-    // Heartbeats can also arrive over HTTP.
-    const isRenewed = this.#sessions.lastContactMs(broker) > heartbeatEnd.atMs;
-    if (isRenewed || !this.#sessions.hasValidSession(brokerId, epoch, nowMs)) return "obsolete";
-    if (heartbeatEnd.by !== "client" || fetchEnd.by === "quorate") return "not-closed-by-broker";
-    if (!isSteady(rhythm, fetchEnd.atMs)) return "unsteady";
-    const doubt = broker.fenced ? null : this.#doubtAboutFencing(disconnection, view, nowMs);
-    if (doubt !== null) return doubt;
-    if (this.contacts.mayBeReturning(disconnection))
-      return nowMs - fetchEnd.atMs < MAX_FETCH_GAP_MS ? "undecided" : "reconnecting";
-    // A controller that has stalled may not have read a new connection yet.
-    return nowMs - dueMs > this.#config.brokerDisconnectGraceMs / 2 ? "undecided" : "gone";
+  #suspect({ brokerId, epoch }: BrokerState, wasConnected: boolean, nowMs: number): void {
+    if (this.#config.brokerDisconnectGraceMs === 0) return;
+    this.#suspicions.set(brokerId, { epoch, sinceMs: nowMs, wasConnected, dueMs: nowMs });
   }
 
-  #doubtAboutFencing(
-    disconnection: Disconnection,
+  /** Also ends the suspicions of the brokers that have returned, or have no session any more. */
+  #dueSuspects(view: MetadataView, nowMs: number): [BrokerState, Suspicion][] {
+    const due: [BrokerState, Suspicion][] = [];
+    for (const [brokerId, suspicion] of [...this.#suspicions]) {
+      const broker = view.broker(brokerId);
+      const isOver =
+        broker?.epoch !== suspicion.epoch ||
+        this.contacts.isConnected(brokerId) ||
+        // Heartbeats can also arrive over HTTP.
+        this.#sessions.lastHeartbeatMs(broker) > suspicion.sinceMs ||
+        !this.#sessions.hasValidSession(brokerId, broker.epoch, nowMs);
+      if (isOver) this.#suspicions.delete(brokerId);
+      else if (nowMs >= suspicion.dueMs) due.push([broker, suspicion]);
+    }
+    return due;
+  }
+
+  #doubtAbout(
+    broker: BrokerState,
+    { sinceMs }: Suspicion,
     view: MetadataView,
     nowMs: number,
   ): Doubt | null {
-    const { brokerId, heartbeatEnd, fetchEnd } = disconnection;
-    // A process that ends closes both connections at once. Its host can delay the report by the grace period.
-    const apartMs = Math.abs(heartbeatEnd.atMs - fetchEnd.atMs);
-    if (apartMs > this.#config.brokerDisconnectGraceMs + MAX_FETCH_GAP_MS / 2) return "unsteady";
-    if (this.#isFlapping(disconnection, nowMs)) return "flapping";
-    const others = unfencedBrokers(view).filter((other) => other.brokerId !== brokerId);
-    return this.#hasOtherFailure(others, fetchEnd.atMs, nowMs) ? "several-brokers" : null;
+    // The report of a bridge can precede the end of the last connection, or the election.
+    const oldestMs = Math.max(sinceMs - SUSPICION_MS, this.#sessions.lastHeartbeatMs(broker));
+    if (this.#listeners.closedMs(broker) < oldestMs) return "no-proof";
+    if (broker.fenced) return null;
+    if (this.#hasSurvived(broker)) return "flapping";
+    if (this.#hasFencedLately(nowMs)) return "several-brokers";
+    // Kafka fences in the order of the failures. Another order could leave the last ISR to a broker that has failed earlier.
+    const isHeard = (other: BrokerState): boolean =>
+      !this.#suspicions.has(other.brokerId) &&
+      (this.#sessions.lastHeartbeatMs(other) > sinceMs ||
+        this.contacts.hasFetchedSince(other.brokerId, sinceMs));
+    const others = unfencedBrokers(view).filter(({ brokerId }) => brokerId !== broker.brokerId);
+    return others.every(isHeard) ? null : "several-brokers";
   }
 
-  #isFlapping(
-    { brokerId, epoch }: Pick<BrokerState, "brokerId" | "epoch">,
-    nowMs: number,
-  ): boolean {
-    const flapping = this.#flapping.get(brokerId);
-    return flapping?.epoch === epoch && nowMs < flapping.untilMs;
+  /** Examines a suspect again later, or leaves the decision to its session. */
+  #postpone(
+    broker: BrokerState,
+    suspicion: Suspicion,
+    { doubt, view, nowMs }: { doubt: Doubt; view: MetadataView; nowMs: number },
+  ): void {
+    const { sinceMs, wasConnected } = suspicion;
+    const endMs = sinceMs + this.#config.brokerDisconnectGraceMs + SUSPICION_MS;
+    if (nowMs >= endMs || doubt === "flapping") {
+      this.#suspicions.delete(broker.brokerId);
+      if (!broker.fenced && (wasConnected || doubt !== "no-proof"))
+        this.#sessions.events.onDisconnected(broker, doubt);
+    } else if (doubt === "several-brokers") suspicion.dueMs = nowMs + POLL_MS;
+    else if (this.#listeners.host === null) suspicion.dueMs = endMs;
+    else {
+      // The system closes the sockets of a process one after the other, so the first check can come too early.
+      suspicion.dueMs = Math.min(nowMs + Math.max(nowMs - sinceMs, POLL_MS), endMs);
+      if (this.#suspicions.size <= MAX_CHECKED_SUSPECTS)
+        this.#listeners.request(view, broker, { bridgeId: null, isSuspected: true });
+    }
   }
 
-  /** True after a recent early fencing, and when one of `brokers` is overdue or has lost a connection around `endMs`. */
-  #hasOtherFailure(brokers: readonly BrokerState[], endMs: number, nowMs: number): boolean {
-    if (nowMs - this.#lastEarlyFencingMs < this.#config.brokerSessionTimeoutMs) return true;
-    return brokers.some(
-      (broker) =>
-        this.contacts.wasInterruptedSince(broker.brokerId, endMs - SETTLING_MS) ||
-        this.#isOverdue(broker, nowMs),
-    );
+  #hasSurvived({ brokerId, epoch }: BrokerState): boolean {
+    return this.#goneEpochs.get(brokerId) === epoch;
   }
 
-  /**
-   * Fetches alone prove nothing, because the next process of a dead broker fetches before it can register. A broker that has sent no
-   * heartbeat to this controller may have failed together with the previous one.
-   */
+  #hasFencedLately(nowMs: number): boolean {
+    return nowMs - this.#lastEarlyFencingMs < this.#config.brokerSessionTimeoutMs;
+  }
+
+  /** A broker that has sent no heartbeat to this controller counts as overdue. */
   #isOverdue(broker: BrokerState, nowMs: number): boolean {
-    const fetchMs = this.contacts.lastFetchMs(broker.brokerId);
-    if (fetchMs !== null && nowMs - fetchMs > MAX_FETCH_GAP_MS) return true;
-    const ageMs = this.#sessions.maxHeartbeatAgeMs(broker, nowMs);
+    const ageMs = nowMs - this.#sessions.lastHeartbeatMs(broker);
     return ageMs > this.#config.brokerSessionTimeoutMs / 2;
-  }
-
-  #distrust({ brokerId, epoch }: Disconnection, untilMs: number): void {
-    const known = this.#flapping.get(brokerId);
-    if (known?.epoch !== epoch || known.untilMs < untilMs)
-      this.#flapping.set(brokerId, { epoch, untilMs });
   }
 }
 

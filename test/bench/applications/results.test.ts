@@ -41,13 +41,13 @@ test("a run of P13 replaces only the first table and its list, and another run c
 
 test("each target for a crash has its own verdict on each host", () => {
   const page = pageOf({
-    quorate: { crash: [950, 0] },
-    [WITH_BRIDGES]: { crash: [1000, 0] },
+    quorate: { crash: [450, 0], controllerAndBroker: [2000, 0] },
+    [WITH_BRIDGES]: { crash: [500, 0], controllerAndBroker: [1800, 0] },
     apache: {},
   });
-  expect(page.split("\n").filter((line) => line.startsWith("- Targets for"))).toEqual([
-    "- Targets for a broker's crash on machines: a producer waits under 1 s, met; a tenth of Apache's time, **not met** (Apache takes 9.47 times as long).",
-    "- Targets for a broker's crash behind bridges: a producer waits under 1 s, **not met**; a tenth of Apache's time, **not met** (Apache takes 9 times as long).",
+  expect(page.split("\n").filter((line) => line.startsWith("- Targets"))).toEqual([
+    "- Targets on machines: a twentieth of Apache's time after a broker's crash, met (Apache takes 20 times as long); a fifth if the active controller crashes too, **not met** (Apache takes 4.5 times as long).",
+    "- Targets behind bridges: a twentieth of Apache's time after a broker's crash, **not met** (Apache takes 18 times as long); a fifth if the active controller crashes too, met (Apache takes 5 times as long).",
   ]);
 });
 

@@ -33,8 +33,11 @@ const COLUMNS: readonly (readonly [SideName, string])[] = [
   [SHORT_SESSION, "Apache, session of 2 s"],
 ];
 const HEADING = "Longest wait in seconds: producer / consumer (wrong fencings)";
-const TARGET_MS = 1000;
-const TARGET_TIMES = 10;
+/** How many times as long a producer should wait with Apache's controllers. */
+export const TARGET_TIMES: Partial<Record<FaultName, number>> = {
+  crash: 20,
+  controllerAndBroker: 5,
+};
 /** A wait counts as shorter from this share and this difference on. The phase of the heartbeats causes smaller differences. */
 const GAIN_SHARE = 0.75;
 const GAIN_MS = 500;
@@ -105,7 +108,8 @@ function verdictLines(run: ApplicationRun): string[] {
       .join(", ");
   return [
     ...HOSTS.map(
-      ([side, where]) => `- Targets for a broker's crash ${where}: ${targetText(run, side)}.`,
+      ([side, where]) =>
+        `- Targets ${where}: a twentieth of Apache's time after a broker's crash, ${targetText(run, side, "crash")}; a fifth if the active controller crashes too, ${targetText(run, side, "controllerAndBroker")}.`,
     ),
     ...HOSTS.map(
       ([side, where]) => `- No gain over Apache's defaults ${where}: ${noGainText(run, side)}.`,
@@ -115,13 +119,13 @@ function verdictLines(run: ApplicationRun): string[] {
   ];
 }
 
-function targetText(run: ApplicationRun, side: SideName): string {
-  const ours = outcomeOf(run, side, "crash");
-  const theirs = outcomeOf(run, "apache", "crash");
+function targetText(run: ApplicationRun, side: SideName, fault: FaultName): string {
+  const ours = outcomeOf(run, side, fault);
+  const theirs = outcomeOf(run, "apache", fault);
   if (ours === null || theirs === null) return "not measured";
-  const verdict = (isMet: boolean): string => (isMet ? "met" : "**not met**");
   const times = theirs.producerMs / ours.producerMs;
-  return `a producer waits under 1 s, ${verdict(ours.producerMs < TARGET_MS)}; a tenth of Apache's time, ${verdict(times >= TARGET_TIMES)} (Apache takes ${short(times)} times as long)`;
+  const verdict = times >= (TARGET_TIMES[fault] ?? 1) ? "met" : "**not met**";
+  return `${verdict} (Apache takes ${short(times)} times as long)`;
 }
 
 function noGainText(run: ApplicationRun, side: SideName): string {

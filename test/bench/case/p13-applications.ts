@@ -10,6 +10,7 @@ import {
   type FaultName,
   faultMetric,
   LOST_MESSAGES,
+  TARGET_TIMES,
 } from "../applications/results.ts";
 import type { Case, Measuring, RowSpec } from "./case.ts";
 
@@ -49,7 +50,7 @@ export const applications: Case = {
           metric: faultMetric(fault, "producer, ms"),
           against,
           better: "less",
-          goal: fault === "crash" && against === "apache" ? { kind: "times", atLeast: 10 } : null,
+          goal: against === "apache" ? goalOf(fault) : null,
         }),
       ),
     ),
@@ -58,6 +59,7 @@ export const applications: Case = {
     const load = { brokers: BROKERS, partitions: plan.smoke ? 12 : 300, intervalMs: INTERVAL_MS };
     for (const [side, options] of SIDES) {
       if (options.controllers === "apache" && !against.includes("apache")) continue;
+      if (side === SHORT_SESSION && plan.faults !== undefined) continue;
       const cluster = new StockCluster({ ...options, ...load });
       await recorder.attempt(`P13, ${side}`, () => measure(cluster, side, measuring));
       await cluster.close();
@@ -65,10 +67,15 @@ export const applications: Case = {
   },
 };
 
+function goalOf(fault: FaultName): RowSpec["goal"] {
+  const atLeast = TARGET_TIMES[fault];
+  return atLeast === undefined ? null : { kind: "times", atLeast };
+}
+
 async function measure(
   cluster: StockCluster,
   side: SideName,
-  { samples, recorder, round }: Measuring,
+  { samples, recorder, round, plan }: Measuring,
 ): Promise<void> {
   const add = (metric: string, value: number, unit = ""): void =>
     samples.add({ case: "P13", metric, side, round, value, unit });
@@ -76,6 +83,7 @@ async function measure(
   recorder.progress(`${side} has started`);
   const { image, traffic } = cluster;
   for (const fault of Object.keys(FAULTS) as FaultName[]) {
+    if (plan.faults?.includes(fault) === false) continue;
     await cluster.recover();
     await waitMs(SETTLE_MS);
     // Shortly after another fault Quorate fences no broker early, neither rightly nor wrongly.

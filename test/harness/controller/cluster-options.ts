@@ -18,6 +18,8 @@ export interface ClusterOptions {
   ownFormat?: (shared: FormatDocument, id: number) => OwnFormat;
   /** Their number, for the ids from 1 upwards, or their ids. */
   controllers?: number | readonly number[];
+  /** The hosts check the listeners of brokers, with `Cluster.onCheck`. */
+  checksListeners?: boolean;
   metadataVersion?: number;
   accessToken?: FirstAccessToken;
 }

@@ -58,6 +58,7 @@ export class Cluster {
   readonly #properties: Readonly<Record<string, string>>;
   readonly #workBudget: number | undefined;
   readonly #ownFormat: ClusterOptions["ownFormat"];
+  readonly #checksListeners: boolean | undefined;
   readonly #prng: Prng;
   #deliveries: Delivery[] = [];
   #order = 0;
@@ -71,6 +72,9 @@ export class Cluster {
   onSentBeforeWrite: ((id: number, effects: readonly NodeEffect[]) => void) | null = null;
   /** Decides whether a call between controllers arrives, fails at once, or never ends. */
   route: ((from: number, to: number, bytes: Uint8Array) => "pass" | "fail" | "lose") | null = null;
+  /** Performs a check of listeners, one hop after its request. */
+  onCheck: ((id: number, check: Extract<NodeEffect, { kind: "check-listeners" }>) => void) | null =
+    null;
   /** The log lines of all controllers, oldest first. */
   readonly logged: Extract<NodeEffect, { kind: "log" }>[] = [];
 
@@ -79,6 +83,7 @@ export class Cluster {
     this.#properties = options.properties ?? {};
     this.#prng = Prng.fromNumber(options.seed);
     this.#ownFormat = options.ownFormat;
+    this.#checksListeners = options.checksListeners;
     this.document = sharedDocument(options, this.#prng);
     const ids = this.document.controllers.map(({ id }) => id);
     for (const id of ids)
@@ -124,6 +129,7 @@ export class Cluster {
       document: own?.document,
       properties: { ...own?.properties, ...properties },
       workBudget: this.#workBudget,
+      checksListeners: this.#checksListeners,
     });
   }
 
@@ -351,6 +357,9 @@ export class Cluster {
         if (stream !== undefined) stream.rank = effect.rank;
         return;
       }
+      case "check-listeners":
+        this.#later(() => this.onCheck?.(from, effect));
+        return;
       case "peer-reply":
         this.#peerReplies.get(effect.callId)?.(effect.bytes);
         this.#peerReplies.delete(effect.callId);

@@ -9,6 +9,7 @@ import type { TopicDescription } from "./tool-output.ts";
 
 /** The servers of a session's clients. */
 interface SessionOptions {
+  readonly jvmFlags?: readonly string[];
   /** Brokers, as `host:port,...`. */
   readonly brokers: string;
   /** Controllers, for requests with `via: "controllers"`. */
@@ -93,9 +94,9 @@ export class ClientSession {
     options: SessionOptions,
     timeoutMs = START_TIMEOUT_MS,
   ): Promise<ClientSession> {
-    const { brokers, controllers = "-", host } = options;
+    const { brokers, controllers = "-" } = options;
     return new ClientSession(
-      await SessionProcess.start("Session.java", [brokers, controllers], timeoutMs, host),
+      await SessionProcess.start("Session.java", [brokers, controllers], timeoutMs, options),
     );
   }
 
@@ -216,7 +217,11 @@ export class ClientSession {
   /** Sends a message every `intervalMs` to the partitions in turn, and consumes them. A session has at most one such load. */
   async startTraffic(
     topic: string,
-    options: { readonly partitions: number; readonly intervalMs: number },
+    options: {
+      readonly partitions: number;
+      readonly intervalMs: number;
+      readonly acks?: "1" | "all";
+    },
   ): Promise<Traffic> {
     await this.ask("start-traffic", { topic, ...options }, TRAFFIC_TIMEOUT_MS);
     const ask = (command: string) => this.ask(command, {}, TRAFFIC_TIMEOUT_MS);

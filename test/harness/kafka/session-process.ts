@@ -66,13 +66,13 @@ export class SessionProcess {
     source: string,
     args: readonly string[],
     timeoutMs: number,
-    host?: Host,
+    { host, jvmFlags = [] }: { host?: Host | undefined; jvmFlags?: readonly string[] } = {},
   ): Promise<SessionProcess> {
     const release = await toolRelease();
     const session = new SessionProcess(
       startJava({
         classpath: release.classpath,
-        flags: await toolFlags(release),
+        flags: [...(await toolFlags(release)), ...jvmFlags],
         command: [join(import.meta.dirname, "java", source), ...args],
         stdio: ["pipe", "pipe", "pipe"],
         host,

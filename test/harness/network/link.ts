@@ -4,8 +4,9 @@
  */
 
 import { once } from "node:events";
-import { connect, createServer, type Server, type Socket } from "node:net";
+import { connect, createServer, type AddressInfo, type Server, type Socket } from "node:net";
 import { LOOPBACK } from "../../../host/ports.ts";
+import { waitMs } from "../wait.ts";
 
 /** The handshakes of TCP and of TLS 1.3. */
 const HANDSHAKE_ROUND_TRIPS = 2;
@@ -55,9 +56,14 @@ export class Link {
     this.#connections.clear();
   }
 
-  /** Closes every connection in an orderly way at both ends, as a proxy does when it restarts. */
-  end(): void {
+  /** Restarts as a proxy does: closes every connection in an orderly way at both ends, and refuses new ones for `downMs`. */
+  async restart(downMs: number): Promise<void> {
+    const addresses = this.#servers.map((server) => server.address() as AddressInfo);
+    for (const server of this.#servers) server.close();
     for (const connection of this.#connections) connection.end();
+    await waitMs(downMs);
+    for (const [index, { address, port }] of addresses.entries())
+      await once(this.#servers[index]!.listen(port, address), "listening");
   }
 
   close(): void {

@@ -39,6 +39,8 @@ export interface StockClusterOptions {
   readonly partitions: number;
   /** The time between two messages; 50 by default. */
   readonly intervalMs?: number;
+  /** Of the producer; `all` by default. */
+  readonly acks?: "1" | "all";
   readonly controllerProperties?: Properties;
   readonly brokerProperties?: Properties;
 }
@@ -46,11 +48,19 @@ export interface StockClusterOptions {
 export interface StockBrokerOptions {
   readonly version: string;
   readonly rack?: string;
+  /** Its client port; by default a free one. */
+  readonly port?: number;
+  readonly properties?: Properties;
   /** By default the next unused one. */
   readonly nodeId?: number;
 }
 
 export type StockBroker = Broker & Route;
+
+/** The loopback address to which a broker resolves `CONTROLLER_HOST`. `number` is its id, unless the options name another one. */
+export function addressOf(number: number): string {
+  return `127.0.0.${number}`;
+}
 
 /** Call `close` also if `start` has failed. */
 export class StockCluster {
@@ -82,11 +92,13 @@ export class StockCluster {
     await Promise.all(brokers.map((broker) => this.addBroker(broker)));
     this.session = await ClientSession.start({
       brokers: this.brokers.map(({ bootstrap }) => bootstrap).join(),
+      // The clients resolve names as the first broker does.
+      jvmFlags: [`-Djdk.net.hosts.file=${join(folder, addressOf(FIRST_BROKER_ID), "hosts")}`],
     });
     const configs = { "min.insync.replicas": "2" };
     await this.session.createTopic(TRAFFIC_TOPIC, { partitions, replicationFactor: 3, configs });
-    const { intervalMs = 50 } = this.#options;
-    this.traffic = await this.session.startTraffic(TRAFFIC_TOPIC, { partitions, intervalMs });
+    const { intervalMs = 50, acks = "all" } = this.#options;
+    this.traffic = await this.session.startTraffic(TRAFFIC_TOPIC, { partitions, intervalMs, acks });
     await this.traffic.takeWaits();
     await this.untilInSync();
     await this.traffic.takeWaits();
@@ -126,7 +138,7 @@ export class StockCluster {
     const number = FIRST_BROKER_ID + this.#createdBrokers++;
     const { nodeId = number } = options;
     const { clusterId, ports, brokerProperties } = this.quorum;
-    const address = `127.0.0.${number}`;
+    const address = addressOf(number);
     const folder = join(this.#folder.path, address);
     const hostsFile = join(folder, "hosts");
     const node = await createBroker({
@@ -136,7 +148,7 @@ export class StockCluster {
       folder,
       controllers: ports.map((port) => `${CONTROLLER_HOST}:${port}`).join(),
       hasKafkaDefaults: true,
-      properties: { ...brokerProperties, ...this.#options.brokerProperties },
+      properties: { ...brokerProperties, ...this.#options.brokerProperties, ...options.properties },
       // The log cleaner takes 128 MiB by default. A heap that has to grow pauses the broker for full collections.
       jvmFlags: [`-Djdk.net.hosts.file=${hostsFile}`, "-Xms512m", "-Xmx512m"],
     });

@@ -7,15 +7,23 @@ const BROKERS = [
   { nodeId: 11, version: "3.9.2" },
   { nodeId: 12, version: "4.4.0" },
 ];
+const CRASHES = ["alone", "with the active controller"].flatMap((how) =>
+  BROKERS.map((broker) => ({ ...broker, how })),
+);
 const DUPLICATE = "DUPLICATE_BROKER_REGISTRATION";
 const MAX_CRASHES = 3;
 
 /** Kills a broker, restarts it as soon as it is fenced, and returns the cause of the fencing. */
-async function crash(cluster: StockCluster, broker: StockBroker): Promise<unknown> {
+async function crash(
+  cluster: StockCluster,
+  broker: StockBroker,
+  withController: boolean,
+): Promise<unknown> {
   await cluster.untilWatched();
   const earlier = cluster.events("broker-fenced").length;
   const fencings = () => cluster.events("broker-fenced").slice(earlier);
-  await broker.kill();
+  const active = withController ? await cluster.activeController() : null;
+  await Promise.all([active?.kill(), broker.kill()]);
   await expect.poll(fencings).toMatchObject([{ brokerId: broker.nodeId }]);
   await cluster.recover();
   return fencings()[0]?.cause;
@@ -31,15 +39,15 @@ describe.each(["machines", "miniflare"] as const)("%s", (controllers) => {
   beforeEach(() => cluster.image.catchUp());
   afterAll(() => cluster.close());
 
-  test.for(BROKERS)(
-    "a killed broker $version is fenced before its session ends, registers at its first attempt, and no message is lost",
-    async ({ nodeId }, { annotate }) => {
+  test.for(CRASHES)(
+    "a broker $version that is killed $how is fenced before its session ends, registers at its first attempt, and no message is lost",
+    async ({ nodeId, how }, { annotate }) => {
       const broker = cluster.broker(nodeId);
       const earlier = cluster.image.fencings.length;
       const causes: unknown[] = [];
       // If a busy machine stalls a process during the crash, the controller rightly waits for the end of the session.
       while (causes.length < MAX_CRASHES && causes.at(-1) !== "connections-closed")
-        causes.push(await crash(cluster, broker));
+        causes.push(await crash(cluster, broker, how !== "alone"));
       await annotate(`causes: ${causes.join()}`);
 
       const doubts = JSON.stringify(cluster.events("broker-disconnected"));

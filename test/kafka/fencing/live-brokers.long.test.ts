@@ -10,30 +10,23 @@ import { waitMs } from "../../harness/wait.ts";
 const ROUNDS = Number(process.env.QUORATE_ROUNDS ?? 2);
 const BROKERS = ["3.9.2", "4.4.0", "4.4.0"].map((version) => ({ version }));
 const SUSPENSION_MS = 5000;
-/** Longer than the grace period of early fencing, and than the start of a bridge on an idle machine. */
+/** Longer than the start of a bridge on an idle machine. */
 const BRIDGE_DOWN_MS = 1500;
 /** Longer than the 2 s after which a broker gives up a request. */
 const BUSY_MS = 2500;
 const BUSY_THREADS_PER_CORE = 8;
-/** A fault lasts until the longest grace period that it can have started has ended. */
-const GRACE_MS = 1500;
+/** An early fencing would have happened by then. */
+const AFTERMATH_MS = 1500;
 
 interface Fault {
   readonly name: string;
-  /** How many brokers the failure detector must watch when the fault begins. */
-  readonly watched: number;
   inject(cluster: StockCluster, victim: StockBroker, isOddRound: boolean): Promise<unknown>;
 }
 
-/**
- * A broker that has reconnected is not watched for a session, or until the next election. To save that time, each
- * disconnection is followed by an election, which affects the other two brokers as well.
- */
 const FAULTS: readonly Fault[] = [
-  { name: "reset connections", watched: 3, inject: async (_, { link }) => link.reset() },
+  { name: "reset connections", inject: async (_, { link }) => link.reset() },
   {
     name: "controller failover",
-    watched: 2,
     async inject(cluster) {
       const active = await cluster.activeController();
       await active.kill();
@@ -43,14 +36,12 @@ const FAULTS: readonly Fault[] = [
   },
   {
     name: "restarted bridge",
-    watched: 3,
     // Brokers have no bridge on machines.
     inject: async (_, { bridge }, isOddRound) =>
       bridge?.restart(isOddRound ? "SIGKILL" : "SIGTERM", BRIDGE_DOWN_MS),
   },
   {
     name: "restarted objects",
-    watched: 2,
     async inject({ quorum: { members } }) {
       await Promise.all(members.map((member) => member.kill()));
       await Promise.all(members.map((member) => member.start()));
@@ -58,7 +49,6 @@ const FAULTS: readonly Fault[] = [
   },
   {
     name: "suspended broker",
-    watched: 3,
     async inject(_, victim) {
       victim.suspend();
       await waitMs(SUSPENSION_MS);
@@ -67,7 +57,6 @@ const FAULTS: readonly Fault[] = [
   },
   {
     name: "busy CPU",
-    watched: 2,
     inject() {
       const spin = `while (Date.now() < ${Date.now() + BUSY_MS});`;
       const length = BUSY_THREADS_PER_CORE * availableParallelism();
@@ -94,10 +83,10 @@ test.each(["machines", "miniflare"] as const)(
     for (let round = 1; round <= ROUNDS; round++) {
       const startMs = performance.now();
       const victim = cluster.brokers[(round - 1) % BROKERS.length]!;
-      for (const { name, watched, inject } of FAULTS) {
-        await cluster.untilWatched(watched);
+      for (const { name, inject } of FAULTS) {
+        await cluster.untilWatched();
         await inject(cluster, victim, round % 2 === 1);
-        await waitMs(GRACE_MS);
+        await waitMs(AFTERMATH_MS);
         for (const event of cluster.events("broker-fenced").slice(fencings.length))
           fencings.push({ round, fault: name, victim: victim.nodeId, ...event });
       }
@@ -116,25 +105,3 @@ test.each(["machines", "miniflare"] as const)(
     expect(await cluster.traffic.countLost()).toBe(0);
   },
 );
-
-// The controller cannot tell this closure from a crash, and on a busy machine a broker can need more than the default grace period.
-test("a proxy that closes the connections of a broker causes no fencing if the grace period covers the reconnection", async () => {
-  const graceMs = 5000;
-  const cluster = new StockCluster({
-    controllers: "machines",
-    brokers: BROKERS,
-    partitions: 6,
-    intervalMs: 500,
-    controllerProperties: { "quorate.broker.disconnect.grace.ms": String(graceMs) },
-  });
-  onTestFinished(() => cluster.close());
-  await cluster.start();
-  for (const brokerId of [11, 12]) {
-    await cluster.untilWatched();
-    cluster.broker(brokerId).link.end();
-    await waitMs(graceMs + GRACE_MS);
-  }
-  await cluster.untilWatched();
-  await cluster.image.catchUp();
-  expect(cluster.image.fencings).toEqual([]);
-});

@@ -93,23 +93,6 @@ test("quorate bridge prints one line when a controller becomes unreachable, and 
   client.socket.destroy();
 });
 
-test("a controller learns that a client has ended its connection only from the report of the bridge", async () => {
-  const readEnds = () => call<boolean[]>(controller.baseUrl, 1, { kind: "ends" });
-  const stats = () => call<{ connections: number }>(controller.baseUrl, 1, { kind: "stats" });
-  const untilClosed = () => eventually(stats, ({ connections }) => connections === 0);
-  await untilClosed();
-  const { length } = await readEnds();
-  (await openWebSocket()).close(1000);
-  (await openWebSocket()).terminate();
-  await untilClosed();
-  const client = await EchoClient.open(ports[0]!);
-  client.socket.write(frameOf("hello"));
-  await client.texts(1);
-  client.socket.destroy();
-  await untilClosed();
-  expect((await readEnds()).slice(length)).toEqual([false, false, true]);
-});
-
 test("a controller answers empty messages with one text at a time", async () => {
   const socket = await openWebSocket();
   const messages = on(socket, "message");

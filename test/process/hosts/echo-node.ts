@@ -21,7 +21,6 @@ export type EchoRequest =
   | { kind: "tick-after"; waitMs: number }
   | { kind: "call-peer"; voterId: number; timeoutMs: number; text: string }
   /** For each connection that has ended, whether its client has ended it. */
-  | { kind: "ends" }
   | { kind: "never" };
 
 /** Builds an echo node. */
@@ -37,7 +36,6 @@ class EchoNode implements ControllerNode {
   readonly #hosts = new Map<number, string>();
   /** The gateway call that waits for each peer request. */
   readonly #callIds = new Map<number, number>();
-  readonly #ends: boolean[] = [];
   #tickCallId: number | null = null;
   #deadlineMs = Number.POSITIVE_INFINITY;
   #nextCorrelationId = 1;
@@ -74,7 +72,6 @@ class EchoNode implements ControllerNode {
         this.#hosts.set(event.connectionId, event.host ?? "unknown");
         return [];
       case "disconnected":
-        this.#ends.push(event.isEndedByClient === true);
         this.#buffers.delete(event.connectionId);
         this.#hosts.delete(event.connectionId);
         return [];
@@ -91,6 +88,7 @@ class EchoNode implements ControllerNode {
       case "tick":
         return this.#onTick(nowMs);
       case "added-controllers":
+      case "listeners-checked":
       case "peer-origin":
       case "peer-problem":
       case "peer-software":
@@ -160,8 +158,6 @@ class EchoNode implements ControllerNode {
         return [];
       case "call-peer":
         return this.#callPeer(callId, request);
-      case "ends":
-        return reply(this.#ends);
       case "never":
         return [];
     }

@@ -69,9 +69,9 @@ export class BrokerImage {
     this.#fetch(this.#generation);
   }
 
-  stop(isEndedByClient: boolean): void {
+  stop(): void {
     this.#generation += 1;
-    this.#link?.close(isEndedByClient);
+    this.#link?.close();
     this.#link = null;
   }
 

@@ -8,6 +8,7 @@ import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { Prng } from "../../../src/base/prng.ts";
 import { randomUuid } from "../../../src/base/uuid.ts";
 import type { ApiName, RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
+import type { ConnectOutcome } from "../../../src/state/brokers/listener-history.ts";
 import type { World } from "../world/world.ts";
 import { BrokerImage } from "./broker-image.ts";
 import { BrokerRequests } from "./broker-requests.ts";
@@ -17,6 +18,8 @@ import { LeaderHint } from "./leader-hint.ts";
 const HEARTBEAT_MS = 2000;
 const RETRY_MS = 100;
 const REQUEST_TIMEOUT_MS = 4500;
+/** The ports of its listeners, in plans that check them. All brokers register the last one at `localhost`. */
+export const PORTS = { clients: 9092, replication: 9093, local: 9094 } as const;
 
 export class Broker {
   readonly id: number;
@@ -37,6 +40,9 @@ export class Broker {
   /** Grows when older responses and timers must be ignored. */
   #incarnation = 0;
   isUp = false;
+  #isListening = false;
+  /** By port, what a firewall, a proxy or another program makes of the connections of hosts. */
+  readonly intercepted = new Map<number, ConnectOutcome>();
   #pausedUntilMs = 0;
   /** Work that waits for the end of the pause. */
   #stalled: { readonly incarnation: number; readonly act: () => void }[] = [];
@@ -94,10 +100,15 @@ export class Broker {
     this.image.silentUntilMs = this.#pausedUntilMs;
   }
 
+  /** A connection of a host to a listener. A stock broker opens them when it is unfenced for the first time. */
+  connectTo(port: number): ConnectOutcome {
+    return this.intercepted.get(port) ?? (this.#isListening ? "accepted" : "refused");
+  }
+
   /** Closes both connections as a crash would, and reconnects. */
   closeConnections(): void {
-    this.image.stop(true);
-    this.#link?.close(true);
+    this.image.stop();
+    this.#link?.close();
     this.later(this.#incarnation, RETRY_MS, () => this.image.start());
   }
 
@@ -152,9 +163,7 @@ export class Broker {
       brokerId: this.id,
       clusterId: this.#world.document.clusterId,
       incarnationId: this.#incarnationId,
-      listeners: [
-        { name: "PLAINTEXT", host: `broker-${this.id}`, port: 9092, securityProtocol: 0 },
-      ],
+      listeners: this.#listeners(),
       features: BROKER_FEATURES,
       rack: this.id % 2 === 0 ? `rack-${this.id % 4}` : null,
       logDirs: this.logDirs,
@@ -169,6 +178,14 @@ export class Broker {
       this.#previousEpoch = response.brokerEpoch;
       this.#heartbeat(incarnation);
     });
+  }
+
+  #listeners() {
+    const host = `broker-${this.id}`;
+    const first = { name: "PLAINTEXT", host, port: PORTS.clients, securityProtocol: 0 };
+    if (this.#world.plan.checksListeners !== true) return [first];
+    const local = { ...first, name: "LOCAL", host: "localhost", port: PORTS.local };
+    return [first, { ...first, name: "REPLICATION", port: PORTS.replication }, local];
   }
 
   #heartbeat(incarnation: number): void {
@@ -192,6 +209,7 @@ export class Broker {
         return;
       }
       this.isFenced = response.isFenced;
+      this.#isListening ||= !response.isFenced;
       const downMs = this.#shutDownForMs;
       if (response.shouldShutDown && downMs !== null) {
         this.#end();
@@ -204,14 +222,14 @@ export class Broker {
   }
 
   #end(): void {
-    const { reportsCrashes = false } = this.#world.plan;
-    if (reportsCrashes) this.#world.checker.brokerEnded(this.id, this.epoch);
+    if (this.#world.plan.checksListeners) this.#world.checker.brokerEnded(this.id, this.epoch);
     this.isUp = false;
+    this.#isListening = false;
     this.#incarnation += 1;
     this.epoch = -1n;
     this.isFenced = true;
-    this.image.stop(reportsCrashes);
-    this.#link?.close(reportsCrashes);
+    this.image.stop();
+    this.#link?.close();
     this.#link = null;
   }
 }

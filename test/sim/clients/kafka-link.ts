@@ -109,11 +109,11 @@ export class KafkaLink {
     this.#atController(() => this.#deliver({ kind: "bytes", connectionId, bytes }));
   }
 
-  /** Closes the connection from the client's side. See the event `disconnected` for `isEndedByClient`. */
-  close(isEndedByClient = false): void {
+  /** Closes the connection from the client's side. */
+  close(): void {
     if (this.isBroken) return;
     this.#atController(() =>
-      this.#deliver({ kind: "disconnected", connectionId: this.#connectionId, isEndedByClient }),
+      this.#deliver({ kind: "disconnected", connectionId: this.#connectionId }),
     );
     this.#break();
   }

@@ -1,18 +1,35 @@
 /** After the faults of the controllers, brokers fail in ways whose outcome is known. Each episode checks rules of the failure detector. */
 
+import { ROUTINE_MS } from "../../../src/state/brokers/listener-history.ts";
 import type { MetadataView, PartitionState } from "../../../src/state/model/metadata-view.ts";
-import type { Broker } from "../clients/broker.ts";
+import { type Broker, PORTS } from "../clients/broker.ts";
 import type { World } from "../world/world.ts";
 import { HOLD_MS } from "./fencing-plan.ts";
 
 /** A session, the interval of its checks, and a margin. */
 const SESSION_END_MS = 11_000;
-/** Eight round trips of the slowest network, and the removal in the smallest steps. */
+/** Some round trips of the slowest network, and the removal in the smallest steps. */
 const EARLY_MS = 3000;
+/** An election, a heartbeat of each other broker, and the removal. Below the session that the next controller grants. */
+const FAILOVER_MS = 8000;
+const PROXY_DOWN_MS = 1500;
+const OWN_PORTS = [PORTS.clients, PORTS.replication];
+
+/** A run has about half of these. */
+const PROOF_EPISODES = [
+  rejectFromStart,
+  rejectLater,
+  interceptSome,
+  restartSidecarTwice,
+  crashBesideSilent,
+  crashTwo,
+  crashWithController,
+];
 
 export function runFencing(world: World): void {
-  if (world.plan.reportsCrashes !== true) return;
-  for (const episode of [closeConnections, crashOne, cutAllLinks, losePower]) {
+  if (world.plan.checksListeners !== true) return;
+  const drawn = PROOF_EPISODES.filter(() => world.network.below(2) === 0);
+  for (const episode of [restartProxy, crashOne, ...drawn, cutAllLinks, losePower]) {
     pass(world, SESSION_END_MS);
     const broker = world.brokers[world.network.below(world.brokers.length)];
     if (broker !== undefined) episode(world, broker);
@@ -20,33 +37,127 @@ export function runFencing(world: World): void {
   pass(world, SESSION_END_MS);
 }
 
-function closeConnections(world: World, broker: Broker): void {
-  const isrCount = () =>
-    partitionsOf(world, broker).filter(({ isr }) => isr.includes(broker.id)).length;
-  const before = isrCount();
-  const suspendedMs = world.network.below(2) * 3000;
-  broker.silence(suspendedMs);
-  pass(world, suspendedMs);
+/** The connections of a live broker end, and it cannot open new ones for a while. */
+function restartProxy(world: World, broker: Broker): void {
+  const before = isrCount(world, broker);
+  broker.silence(PROXY_DOWN_MS);
   broker.closeConnections();
-  // A broker that has been suspended may need longer than the grace period.
-  if (suspendedMs > 0) broker.silence(1500);
   pass(world, EARLY_MS);
-  if (isrCount() < before)
+  if (isrCount(world, broker) < before)
     world.stop("live-broker-stays", `broker ${broker.id} has left an ISR although it runs`);
 }
 
-function crashOne(world: World, broker: Broker): void {
+/** Only the address `localhost` has ever accepted, for another program, which ends. */
+function rejectFromStart(world: World, broker: Broker): void {
+  broker.crash(false);
+  pass(world, EARLY_MS);
+  for (const port of OWN_PORTS) broker.intercepted.set(port, "refused");
+  broker.start();
+  pass(world, SESSION_END_MS);
+  broker.intercepted.set(PORTS.local, "refused");
+  restartProxy(world, broker);
+  endInterception(world, broker);
+}
+
+function rejectLater(world: World, broker: Broker): void {
+  for (const port of Object.values(PORTS)) broker.intercepted.set(port, "refused");
+  pass(world, ROUTINE_MS + EARLY_MS);
+  restartProxy(world, broker);
+  endInterception(world, broker);
+}
+
+/** The proxy also carries one listener. The other one accepts, or does not respond. */
+function interceptSome(world: World, broker: Broker): void {
+  broker.intercepted.set(PORTS.clients, "refused");
+  if (world.network.below(2) === 0) broker.intercepted.set(PORTS.replication, "failed");
+  restartProxy(world, broker);
+  endInterception(world, broker);
+}
+
+/** A proxy that carries all listeners looks like a crash, but only the first time. */
+function restartSidecarTwice(world: World, broker: Broker): void {
+  const refuse = (): void => {
+    for (const port of OWN_PORTS) broker.intercepted.set(port, "refused");
+  };
+  world.checker.brokerEnded(broker.id, broker.epoch);
+  refuse();
+  broker.silence(PROXY_DOWN_MS);
+  broker.closeConnections();
+  pass(world, PROXY_DOWN_MS);
+  const isGone = world.leader?.instance?.node.parts?.leadership.active?.scope.sessions.isGone(
+    viewOf(world).broker(broker.id)!,
+  );
+  endInterception(world, broker);
+  if (isGone) {
+    refuse();
+    restartProxy(world, broker);
+    endInterception(world, broker);
+  }
+  broker.crash(false);
+  broker.start();
+  pass(world, SESSION_END_MS);
+}
+
+function endInterception(world: World, broker: Broker): void {
+  broker.intercepted.clear();
+  pass(world, ROUTINE_MS);
+}
+
+function crashBesideSilent(world: World, broker: Broker): void {
+  otherThan(world, broker).silence(2 * EARLY_MS);
+  pass(world, PROXY_DOWN_MS);
+  crashWithoutFencing(world, broker, "while another one is silent");
+}
+
+function crashTwo(world: World, first: Broker): void {
+  first.crash(false);
+  pass(world, EARLY_MS);
+  crashWithoutFencing(world, otherThan(world, first), "right after another one");
+  first.start();
+  pass(world, SESSION_END_MS);
+}
+
+function crashWithoutFencing(world: World, broker: Broker, when: string): void {
+  const before = isrCount(world, broker);
+  broker.crash(false);
+  pass(world, EARLY_MS);
+  if (isrCount(world, broker) < before)
+    world.stop("one-failure-at-a-time", `broker ${broker.id} is removed early ${when}`);
+  broker.start();
+  pass(world, SESSION_END_MS);
+}
+
+function crashWithController(world: World, broker: Broker): void {
+  const { leader } = world;
+  if (leader == null || world.plan.controllers < 3) return;
+  crashOne(world, broker, () => {
+    leader.crash("crashes with a broker");
+    leader.restartAfter(FAILOVER_MS);
+  });
+}
+
+function otherThan({ brokers }: World, broker: Broker): Broker {
+  return brokers[(brokers.indexOf(broker) + 1) % brokers.length]!;
+}
+
+function isrCount(world: World, broker: Broker): number {
+  return partitionsOf(world, broker).filter(({ isr }) => isr.includes(broker.id)).length;
+}
+
+function crashOne(world: World, broker: Broker, crashController?: () => void): void {
   const { id } = broker;
   const offlineCount = () => partitionsOf(world, broker).filter(({ leader }) => leader < 0).length;
   const offlineBefore = offlineCount();
+  const withinMs = crashController === undefined ? EARLY_MS : FAILOVER_MS;
+  crashController?.();
   broker.crash(false);
-  pass(world, EARLY_MS);
+  pass(world, withinMs);
   if (offlineCount() > offlineBefore)
     world.stop("no-partition-offline-early", `a partition of broker ${id} has lost its leader`);
   const kept = partitionsOf(world, broker).filter(({ isr }) => isr.includes(id));
   const isFenced = viewOf(world).broker(id)?.fenced === true;
   if (kept.some(({ isr }) => isr.length > 1) || (kept.length === 0 && !isFenced))
-    world.stop("crash-is-detected", `broker ${id} is in service ${EARLY_MS} ms after its crash`);
+    world.stop("crash-is-detected", `broker ${id} is in service ${withinMs} ms after its crash`);
   world.coverage.count(`fencing: ${isFenced ? "early" : "deferred"}`);
   broker.start();
 }

@@ -17,7 +17,7 @@ export function fencingPlanOf(seed: number): Plan {
 /** The same plan with both rules, and with more crashes of brokers. */
 export function withFencingRules(plan: Plan): Plan {
   const prng = Prng.fromNumber(plan.seed * 4096 + FENCING_PLAN_STREAM);
-  // A broker is fenced early only after some seconds without an election.
+  // A broker is fenced early only after its listeners have accepted a connection.
   const faults: ScheduledFault[] = plan.faults.filter(() => prng.below(4) === 0);
   for (let atMs = 4000; atMs < LONGEST_FAULTY_MS; atMs += prng.below(15_000)) {
     const broker = FIRST_BROKER_ID + prng.below(plan.brokers);
@@ -27,7 +27,7 @@ export function withFencingRules(plan: Plan): Plan {
   const properties = { ...plan.properties, "quorate.broker.silence.hold.ms": String(HOLD_MS) };
   return {
     ...plan,
-    reportsCrashes: true,
+    checksListeners: true,
     properties,
     faults: faults.sort((a, b) => a.atMs - b.atMs),
   };

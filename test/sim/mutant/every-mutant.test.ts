@@ -27,6 +27,7 @@ test("every invariant has a planted bug that it must detect", () => {
     "reads-verified",
     "live-broker-stays",
     "crash-is-detected",
+    "one-failure-at-a-time",
     "no-partition-offline-early",
     "silence-is-held",
     "hold-ends",

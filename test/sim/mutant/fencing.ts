@@ -10,32 +10,128 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/state/brokers/failure-detector.ts",
-        find: "disconnection === null || graceMs === 0",
-        replace: "disconnection === null || graceMs > 0",
-      },
-    ],
-  },
-  {
-    name: "reconnection-ignored",
-    detectedBy: "live-broker-stays",
-    description: "a broker is fenced early although it fetches on a new connection",
-    patches: [
-      {
-        file: "src/state/brokers/failure-detector.ts",
-        find: " || this.contacts.hasReturned(disconnection)",
+        find: "if (broker !== null) this.#suspect(broker, true, nowMs);",
         replace: "",
       },
     ],
   },
   {
-    name: "suspension-ignored",
+    name: "fencing-without-proof",
     detectedBy: "heartbeats-keep-sessions",
-    description: "a broker that closes its connections after a suspension is fenced early",
+    description: "closed connections suffice for an early fencing",
     patches: [
       {
-        file: "src/state/brokers/broker-contacts.ts",
-        find: "atMs - lastMs <= MAX_FETCH_GAP_MS && atMs - steadySinceMs >= SETTLING_MS",
-        replace: "true",
+        file: "src/state/brokers/failure-detector.ts",
+        find: 'if (this.#listeners.closedMs(broker) < oldestMs) return "no-proof";',
+        replace: "",
+      },
+    ],
+  },
+  {
+    name: "first-refusal-is-proof",
+    detectedBy: "heartbeats-keep-sessions",
+    description: "listeners that have never accepted a connection prove a crash",
+    patches: [
+      {
+        file: "src/state/brokers/listener-history.ts",
+        find: 'if (this.#accepting.size === 0) return "unknown";',
+        replace: 'if (this.#accepting.size === 0) return isSuspected ? "closed" : "unknown";',
+      },
+    ],
+  },
+  {
+    name: "later-firewall-is-proof",
+    detectedBy: "heartbeats-keep-sessions",
+    description: "listeners that have refused a routine check prove a crash",
+    patches: [
+      {
+        file: "src/state/brokers/listener-history.ts",
+        find: "if (!isSuspected) this.#openMs = Number.NEGATIVE_INFINITY;",
+        replace: "",
+      },
+    ],
+  },
+  {
+    name: "one-refusal-is-proof",
+    detectedBy: "heartbeats-keep-sessions",
+    description: "one listener that refuses proves a crash, although another one accepts",
+    patches: [
+      {
+        file: "src/state/brokers/listener-history.ts",
+        find: 'known.every((outcome) => outcome === "refused")',
+        replace: 'known.includes("refused") && !known.includes("failed")',
+      },
+    ],
+  },
+  {
+    name: "timeout-is-proof",
+    detectedBy: "heartbeats-keep-sessions",
+    description: "a listener that does not respond counts as one that refuses",
+    patches: [
+      {
+        file: "src/state/brokers/listener-history.ts",
+        find: 'outcome === "refused"',
+        replace: 'outcome !== "accepted"',
+      },
+    ],
+  },
+  {
+    name: "foreign-loopback-checked",
+    detectedBy: "heartbeats-keep-sessions",
+    description: "a host checks a loopback address that is meant for another machine",
+    patches: [
+      {
+        file: "src/state/brokers/listener-checks.ts",
+        find: "if (!LOOPBACK.test(host)) return true;",
+        replace: "return true;",
+      },
+    ],
+  },
+  {
+    name: "disproven-proof-repeated",
+    detectedBy: "live-broker-stays",
+    description: "a broker that has survived a proof is fenced early again",
+    patches: [
+      {
+        file: "src/state/brokers/failure-detector.ts",
+        find: 'if (this.#hasSurvived(broker)) return "flapping";',
+        replace: "",
+      },
+    ],
+  },
+  {
+    name: "silent-brokers-ignored",
+    detectedBy: "one-failure-at-a-time",
+    description: "a broker is fenced early although another one has not been heard since",
+    patches: [
+      {
+        file: "src/state/brokers/failure-detector.ts",
+        find: "others.every(isHeard)",
+        replace: "others.some(isHeard)",
+      },
+    ],
+  },
+  {
+    name: "early-fencings-in-a-row",
+    detectedBy: "one-failure-at-a-time",
+    description: "two brokers are fenced early within one session",
+    patches: [
+      {
+        file: "src/state/brokers/failure-detector.ts",
+        find: 'if (this.#hasFencedLately(nowMs)) return "several-brokers";',
+        replace: "",
+      },
+    ],
+  },
+  {
+    name: "no-suspects-after-election",
+    detectedBy: "crash-is-detected",
+    description: "a broker that crashes with the active controller gets a full session",
+    patches: [
+      {
+        file: "src/state/brokers/failure-detector.ts",
+        find: "this.#suspect(broker, false, nowMs);",
+        replace: "void broker;",
       },
     ],
   },

@@ -10,6 +10,7 @@ import { sqlDatabase } from "../../../src/controller/node-stores.ts";
 import { ParkedController } from "../../../src/controller/parking/parked-controller.ts";
 import { ParkingNode } from "../../../src/controller/parking/parking-node.ts";
 import { LogTail } from "../../../src/raft/storage/log-tail.ts";
+import { ListenerHistory } from "../../../src/state/brokers/listener-history.ts";
 import { WriteBehindStore } from "../../../src/state/table/write-behind-store.ts";
 import type { Build } from "../world/controller-instance.ts";
 
@@ -58,6 +59,7 @@ export const CURRENT_BUILD: Build = {
   name: "current",
   QuorumNode,
   sqlDatabase,
+  ListenerHistory,
   writeBehindCode: { WriteBehindStore, LogTail },
   parkingCode: { ParkingNode, ParkedController, ParkedReplies },
 };
@@ -74,6 +76,7 @@ export async function loadBuild(name: string, patches: readonly Patch[]): Promis
   const { ParkingNode } = await load("src/controller/parking/parking-node.ts");
   const { ParkedController } = await load("src/controller/parking/parked-controller.ts");
   const { ParkedReplies } = await load("src/controller/api/parked.ts");
+  const { ListenerHistory } = await load("src/state/brokers/listener-history.ts");
   const unused = patches.filter((patch) => !fitting.has(patch));
   if (unused.length > 0) {
     throw new Error(`Build ${name} never loads ${unused.map(({ file }) => file).join(", ")}`);
@@ -82,6 +85,7 @@ export async function loadBuild(name: string, patches: readonly Patch[]): Promis
     name,
     QuorumNode: loaded.QuorumNode,
     sqlDatabase: (await load("src/controller/node-stores.ts")).sqlDatabase,
+    ListenerHistory,
     writeBehindCode: { WriteBehindStore, LogTail },
     parkingCode: { ParkingNode, ParkedController, ParkedReplies },
   };

@@ -84,6 +84,7 @@ export class ControllerHost {
       document: own?.document,
       properties: { ...own?.properties, ...world.plan.properties, ...world.plan.snapshots },
       workBudget: world.plan.work?.budget,
+      checksListeners: world.plan.checksListeners,
       damage,
       faultCounts: this.faultCounts,
       lostStorage: this.lostStorage,

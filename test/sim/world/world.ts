@@ -20,6 +20,7 @@ import { ReplicaMover } from "../clients/replica-mover.ts";
 import { TopicPoller } from "../clients/topic-poller.ts";
 import { DamageInjector } from "../damage/damage-injector.ts";
 import { Lulls } from "../parking/lulls.ts";
+import { ListenerHosts } from "../fencing/listener-hosts.ts";
 import { ParkingHosts } from "../parking/parking-hosts.ts";
 import { FIRST_BROKER_ID, type Plan, type Rates, type Speeds } from "../plan.ts";
 import type { LogChange } from "../storage/disk.ts";
@@ -91,6 +92,7 @@ export class World {
   readonly watcher: TopicPoller;
   readonly voterAdministrator: VoterAdministrator;
   readonly parking = new ParkingHosts(this);
+  readonly #listenerHosts = new ListenerHosts(this);
   readonly lulls: Lulls;
   /** Open Kafka connections by id. */
   readonly links = new Map<number, KafkaLink>();
@@ -277,6 +279,9 @@ export class World {
         );
         this.links.get(effect.connectionId)?.closed();
         this.links.delete(effect.connectionId);
+        return;
+      case "check-listeners":
+        this.#listenerHosts.check(instance, effect.request);
         return;
       case "find-added-controllers":
         this.parking.findAdded(instance);

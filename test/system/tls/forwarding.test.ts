@@ -6,7 +6,7 @@ import { PassThrough } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { readHeader } from "../../../host/network/front/read-header.ts";
-import { END_REPORT, encodeHeader } from "../../../workers/bindings/stream-header.ts";
+import { encodeHeader } from "../../../workers/bindings/stream-header.ts";
 import { Authority } from "../../harness/certificates.ts";
 import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import {
@@ -16,9 +16,6 @@ import {
   tcpClient,
   tlsClient,
 } from "../../support/started-front.ts";
-
-/** A frame with the API key of BrokerHeartbeat. */
-const HEARTBEAT = "\0\0\0\x02\0\x3f";
 
 const folder = makeTestFolder("forwarding");
 afterAll(folder.remove);
@@ -44,22 +41,13 @@ describe.each<[string, Record<string, string> | null]>([
     expect(hash(await buffer(client.end(bytes)))).toBe(hash(bytes));
   });
 
-  test.each([
-    ["reports a client that closes its socket after a heartbeat", HEARTBEAT, "destroy", true],
-    [
-      "does not report a client that closes its socket after another request",
-      "hello",
-      "destroy",
-      false,
-    ],
-    ["does not report a reset", HEARTBEAT, "resetAndDestroy", false],
-  ] as const)("the front %s", async (_, request, close, isReported) => {
-    const { client, tcp, forwarded } = await connected({ disconnectGraceMs: 1 });
-    await exchange(client, request);
+  test("the socket of a killed client ends the connection to workerd", async () => {
+    const { client, tcp, forwarded } = await connected();
+    await exchange(client);
     const rest = text(forwarded[0]!.socket.unpipe());
     // On the TCP socket, because a killed process sends no alert of TLS.
-    tcp[close]();
-    expect(await rest).toBe(isReported ? new TextDecoder().decode(END_REPORT) : "");
+    tcp.destroy();
+    expect(await rest).toBe("");
   });
 
   test("a reset by the client closes the connection to workerd", async () => {
@@ -157,14 +145,4 @@ test("a connection beyond max.connection.creation.rate waits, and is then served
   expect([vi.getTimerCount(), forwarded.length]).toEqual([1, 1]);
   vi.advanceTimersByTime(1);
   expect(await second).toBe("hello");
-});
-
-test("the front does not report a closed socket while a handshake from its address is in progress", async () => {
-  const { port, forwarded } = await startedFront(SERVER, { disconnectGraceMs: 1 });
-  await once(tcpClient(port), "connect");
-  const client = tlsClient(port, authority.clientOptions());
-  await exchange(client, HEARTBEAT);
-  const rest = text(forwarded[0]!.socket.unpipe());
-  client.destroy();
-  expect(await rest).toBe("");
 });

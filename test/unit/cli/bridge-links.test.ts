@@ -3,16 +3,14 @@
 import { on, once } from "node:events";
 import { createServer } from "node:http";
 import { connect, type Socket } from "node:net";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { type WebSocket, WebSocketServer } from "ws";
-import { RECONNECT_WAIT_MS, startBridge } from "../../../host/bridge/bridge.ts";
+import { startBridge } from "../../../host/bridge/bridge.ts";
 import { MAX_SILENCE_MS } from "../../../host/bridge/keep-alive.ts";
 import { UNUSED_TIMEOUT_MS } from "../../../host/bridge/link.ts";
-import { OVERDUE_MS } from "../../../host/bridge/local-connection.ts";
 import { freePorts, LOOPBACK } from "../../../host/ports.ts";
 import { withLengthPrefix } from "../../../src/protocol/frame-splitter.ts";
-import { CLIENT_ENDED_CODE } from "../../../workers/controller/websocket-connection.ts";
+import { openListener } from "../../harness/network/open-listener.ts";
 
 /** Close codes of RFC 6455. */
 const NO_CODE = 1005;
@@ -75,58 +73,62 @@ async function start() {
     await nextText(remote);
     return { socket, remote };
   };
-  return { bridge, lines, otherPort, send, begin, open };
+  /** Returns a connection on which the controller has had the listener of broker 11 checked. */
+  const watched = async () => {
+    const [{ socket, remote }, listener] = [await open(), await openListener()];
+    const request = { brokerId: 11, epoch: 5, addresses: [listener], isSuspected: false };
+    remote.send(`check ${JSON.stringify(request)}`);
+    expect(String((await once(remote, "message"))[0])).toBe("listeners 11 5 open");
+    return { socket, remote, listener };
+  };
+  /** The path and the first message of the next WebSocket. */
+  const nextReport = async () => {
+    const [request, stream, head] = (await upgrades.next()).value;
+    const text = await new Promise((resolve) =>
+      server.handleUpgrade(request, stream, head, (remote) => remote.once("message", resolve)),
+    );
+    return `${request.url}: ${text}`;
+  };
+  return { bridge, lines, send, begin, open, watched, nextReport };
 }
 
-test.each(["end", "resetAndDestroy"] as const)(
-  "the bridge reports a client that has closed its socket with %s()",
-  async (close) => {
-    const { socket, remote } = await (await start()).open();
-    const timers = vi.getTimerCount();
+test.each([
+  ["end", true, ["listeners 11 5 closed"]],
+  ["resetAndDestroy", true, ["listeners 11 5 closed"]],
+  ["end", false, []],
+] as const)(
+  "after %s() of a broker whose listener has closed (%s), the bridge sends %j and closes the WebSocket",
+  async (close, hasCrashed, expected) => {
+    const { socket, remote, listener } = await (await start()).watched();
+    const texts: string[] = [];
+    remote.on("message", (text) => texts.push(String(text)));
+    if (hasCrashed) listener.close();
     socket[close]();
-    while (vi.getTimerCount() === timers) await nextTurn();
-    vi.advanceTimersByTime(RECONNECT_WAIT_MS);
-    expect(await closeCode(remote)).toBe(CLIENT_ENDED_CODE);
+    expect([await closeCode(remote), texts]).toEqual([NO_CODE, expected]);
   },
 );
 
-test("the bridge does not report a client that connects again, even to another controller", async () => {
-  const { open, otherPort } = await start();
-  const { socket, remote } = await open();
-  await end(socket);
-  await open(otherPort);
-  vi.advanceTimersByTime(RECONNECT_WAIT_MS);
-  expect(await closeCode(remote)).toBe(NO_CODE);
+test("the bridge tells every voter of a broker that crashes with the active controller", async () => {
+  const { watched, nextReport } = await start();
+  const { socket, remote, listener } = await watched();
+  remote.terminate();
+  await once(socket, "close");
+  listener.close();
+  expect([await nextReport(), await nextReport()].sort()).toEqual([
+    "/controllers/1/kafka: listeners 11 5 closed",
+    "/controllers/2/kafka: listeners 11 5 closed",
+  ]);
 });
 
-test("the bridge does not report a client while an earlier connection waits for its handshake", async () => {
-  const { open, begin } = await start();
-  const { socket, remote } = await open();
-  await begin("waiting");
-  await end(socket);
-  vi.advanceTimersByTime(RECONNECT_WAIT_MS);
-  expect(await closeCode(remote)).toBe(NO_CODE);
-});
-
-test("the bridge does not report a client that gives up an overdue request", async () => {
+test("the bridge ignores an invalid request for a check", async () => {
   const { socket, remote } = await (await start()).open();
-  const code = closeCode(remote);
-  vi.advanceTimersByTime(OVERDUE_MS);
-  await end(socket);
-  vi.advanceTimersByTime(RECONNECT_WAIT_MS);
-  expect(await code).toBe(NO_CODE);
+  for (const text of ["check {", "check null", "check {}"]) remote.send(text);
+  await roundTrip(remote);
+  socket.end();
+  expect(await closeCode(remote)).toBe(NO_CODE);
 });
 
-test("the bridge does not report a connection that it closes because the port has another voter", async () => {
-  const { bridge, open, otherPort } = await start();
-  const { socket, remote } = await open(otherPort);
-  const code = closeCode(remote);
-  await Promise.all([once(socket, "close"), bridge.follow(new Map([[3, otherPort]]), [])]);
-  vi.advanceTimersByTime(RECONNECT_WAIT_MS);
-  expect(await code).toBe(NO_CODE);
-});
-
-test("a bridge that stops reports no client and prints nothing", async () => {
+test("a bridge that stops prints nothing", async () => {
   const { bridge, open, begin, lines } = await start();
   const code = closeCode((await open()).remote);
   await begin("waiting");
@@ -170,7 +172,7 @@ test("a handshake that hangs does not delay a later connection", async () => {
   expect(await nextText(await second.accept())).toBe("second");
 });
 
-test("the bridge disconnects a broker from a controller that has been silent for 5 s, without a report", async () => {
+test("the bridge disconnects a broker from a controller that has been silent for 5 s", async () => {
   const { open, lines } = await start();
   const { socket, remote } = await open();
   const code = closeCode(remote);

@@ -3,8 +3,7 @@
 import { expect, test } from "vitest";
 import { brokerEventOf, failureReason } from "../../../client/sentences/causes.ts";
 
-const GONE =
-  "it opened no new connection within the grace period, so its process had probably ended";
+const GONE = "its listeners refused connections, so its process had ended";
 
 test.each([
   ["connections-closed", "closed its connections and was fenced", GONE],

@@ -7,6 +7,7 @@ const IGNORING = {
   received: async () => undefined,
   closed: () => undefined,
   woken: () => undefined,
+  reported: () => undefined,
 };
 
 beforeEach(() => void vi.useFakeTimers());

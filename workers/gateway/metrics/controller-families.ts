@@ -344,7 +344,7 @@ const OURS: readonly ControllerFamily[] = [
   ),
   gauge(
     "quorate_brokers_watched",
-    "Unfenced brokers whose connections the active controller watches, so that it can fence them right after a crash instead of when their session expires.",
+    "Unfenced brokers whose crash the active controller could prove now, so that it would fence them before their session expires.",
     ({ metadata }) => metadata?.watchedBrokers ?? 0,
   ),
   counter(

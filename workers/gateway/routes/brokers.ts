@@ -46,7 +46,7 @@ export const BROKER = `${BROKERS}/{broker_id}`;
 const brokerQuery = {
   ...consistencyQuery,
   include_heartbeat_age: v.optional(
-    booleanText("Include heartbeat_age_ms. Not with at_offset."),
+    booleanText("Include heartbeat_age_ms and can_check_listeners. Not with at_offset."),
     "false",
   ),
 };
@@ -64,10 +64,14 @@ async function brokerPresenter({
     );
   }
   // Only the active controller has sessions.
-  const { agesMs } = await quorumClient.read({ what: "heartbeats" }, { kind: "committed" });
+  const { agesMs, canCheck } = await quorumClient.read(
+    { what: "heartbeats" },
+    { kind: "committed" },
+  );
   return (broker: BrokerState) => ({
     ...brokerJson(links, broker),
     heartbeat_age_ms: agesMs[broker.brokerId] ?? null,
+    can_check_listeners: canCheck[broker.brokerId] ?? null,
   });
 }
 

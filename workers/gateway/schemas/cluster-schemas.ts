@@ -96,6 +96,14 @@ const KafkaBroker = item("KafkaBroker", {
       ),
     ),
   ),
+  can_check_listeners: v.optional(
+    v.pipe(
+      v.nullable(v.boolean()),
+      v.description(
+        "Only with include_heartbeat_age. Whether the active controller could prove a crash of the broker at its listeners. Null for a fenced broker, for one without a Kafka connection, and if early fencing is off.",
+      ),
+    ),
+  ),
   log_dirs: v.array(v.string()),
   configs: related,
   partition_replicas: related,

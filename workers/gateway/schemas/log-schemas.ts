@@ -49,6 +49,7 @@ const MetadataItem = v.variant("type", [
       "configs",
       "partition_replicas",
       "heartbeat_age_ms",
+      "can_check_listeners",
     ]).entries,
   ),
   line("TOPIC", { topic_name: v.string(), topic_id: v.string(), partitions_count: int }),

@@ -9,9 +9,9 @@ export const CLUSTER_PROPERTIES = {
     doc: "Time without a heartbeat after which a broker is fenced.",
   },
   "quorate.broker.disconnect.grace.ms": {
-    byDefault: 500,
+    byDefault: 50,
     min: 0,
-    doc: "How long the controller waits for a broker to reconnect after the broker has closed all its connections. A broker that does not reconnect has probably crashed, and is [fenced early](../operating/broker-failures.md#a-crashed-broker). With 0, it is fenced only when its session expires, as in Kafka.",
+    doc: "The shortest time from the end of a broker's connections to its [early fencing](../operating/broker-failures.md#a-crashed-broker), which also needs proof that its process has ended. With 0, its listeners are not checked, and it is fenced only when its session expires, as in Kafka.",
   },
   "quorate.broker.silence.hold.ms": {
     byDefault: 0,

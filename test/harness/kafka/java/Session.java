@@ -378,6 +378,7 @@ final class Traffic {
     private final String topic;
     private final int partitions;
     private final long intervalMs;
+    private final String acks;
     private final Map<Integer, Message> messages = new ConcurrentHashMap<>();
     private final CompletableFuture<Void> crash = new CompletableFuture<>();
     private final CompletableFuture<Void> assigned = new CompletableFuture<>();
@@ -388,6 +389,7 @@ final class Traffic {
         topic = command.get("topic").asText();
         partitions = command.get("partitions").asInt();
         intervalMs = command.get("intervalMs").asLong();
+        acks = command.path("acks").asText("all");
     }
 
     Traffic start() throws Exception {
@@ -395,7 +397,9 @@ final class Traffic {
         // Brokers create the logs of the topic before those of the group. Earlier messages would only be retried.
         await(assigned);
         var producer = new KafkaProducer<>(
-            Map.<String, Object>of("bootstrap.servers", brokers), new StringSerializer(), new StringSerializer());
+            Map.<String, Object>of("bootstrap.servers", brokers, "acks", acks),
+            new StringSerializer(),
+            new StringSerializer());
         // A partition that does not know the producer accepts any sequence number. If a fault lets the second batch overtake
         // the first one, the first one is refused until it expires.
         for (int partition = 0; partition < partitions; partition++) {

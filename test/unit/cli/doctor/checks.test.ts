@@ -22,8 +22,8 @@ const PARTITIONS = {
     at_min_isr_partitions: 0,
   },
   brokers: [
-    { broker_id: 11, rack: "a" },
-    { broker_id: 12, rack: "b" },
+    { broker_id: 11, rack: "a", can_check_listeners: true },
+    { broker_id: 12, rack: "b", can_check_listeners: true },
   ],
   rackViolations: 0,
 };
@@ -114,10 +114,11 @@ test("a sound cluster passes every check, and each line shows what was observed"
     "ok        certificates  1 read; first, the key expires in 30 days",
     "ok        backup        the newest in R2 is 60 min old",
     "ok        access        tokens required, with authorizer",
+    "ok        listeners     2 of 2 brokers can be checked",
     "ok        partitions    9 partitions on 2 brokers",
     "ok        racks         2 racks",
     "",
-    "11 ok",
+    "12 ok",
   ]);
 });
 
@@ -344,4 +345,20 @@ test("a broker in maintenance is reported with its holder", () => {
     "warning",
     expect.stringContaining("Broker 11 is in maintenance for ci (drained)."),
   ]);
+});
+
+test("the brokers whose listeners cannot be checked are named", () => {
+  const withChecks = (...values: (boolean | null)[]) => {
+    const brokers = values.map((value, i) => ({
+      broker_id: 11 + i,
+      rack: null,
+      can_check_listeners: value,
+    }));
+    return check("listeners", { partitions: { ...PARTITIONS, brokers } });
+  };
+  expect(withChecks(false, true, null, false)).toEqual([
+    "warning",
+    expect.stringMatching(/^The listeners of brokers 11, 14 cannot be checked/),
+  ]);
+  expect(withChecks(null)).toEqual(["skipped"]);
 });

@@ -3,149 +3,216 @@
 import { describe, expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
-import { BROKER_IDS, BY_CLIENT, WatchedBrokers } from "./watched-brokers.ts";
+import { ownFormat } from "../../../harness/controller/cluster-options.ts";
+import { BROKER_IDS, WatchedBrokers } from "./watched-brokers.ts";
 
 const DUPLICATE = ErrorCode.DUPLICATE_BROKER_REGISTRATION;
 const HOLD = { "quorate.broker.silence.hold.ms": "60000" };
 
-describe("closed connections", () => {
-  test.each([
-    ["directly", {}, 500],
-    ["through a bridge", { isBridged: true }, 250],
-  ])(
-    "a crashed broker that was connected %s is fenced after the grace period, and its next process registers",
-    (_, source, graceMs) => {
-      const brokers = new WatchedBrokers({}, source);
-      brokers.disconnect(101);
-      brokers.pass(graceMs - 10);
-      expect([brokers.verdicts, brokers.register(101)]).toEqual([[], DUPLICATE]);
-      brokers.pass(20);
-      expect(brokers.verdicts).toEqual(["101 connections-closed"]);
-      expect(brokers.leaders()).toEqual([102, 102, 103]);
-      expect(brokers.parts.metrics.fencings.get("connections-closed")).toBe(1);
-      expect(brokers.register(101)).toBe(ErrorCode.NONE);
-    },
-  );
+/** Until the controller has given up a proof. */
+const SUSPECTED_MS = 5100;
+const BRIDGED = { isBridged: true };
+const AUTHORIZED = {
+  "authorizer.class.name": STANDARD_AUTHORIZER,
+  "super.users": "User:ANONYMOUS",
+  "controller.listener.names": "SSL",
+  listeners: "SSL://:9093",
+};
+const MALLORY = { listener: "SSL", certificatePrincipal: "User:mallory" };
 
-  test("without a grace period a crashed broker keeps its session", () => {
-    const brokers = new WatchedBrokers({
-      properties: { "quorate.broker.disconnect.grace.ms": "0" },
-    });
-    brokers.disconnect(101);
-    brokers.pass(8000);
-    expect([brokers.verdicts, brokers.register(101)]).toEqual([[], DUPLICATE]);
+function canCheck({ cluster }: WatchedBrokers): unknown {
+  const reply = cluster.api(1, { kind: "read", sender: null, read: { what: "heartbeats" } });
+  return reply.kind === "result" && reply.result.what === "heartbeats" && reply.result.canCheck;
+}
+
+/** The controller restarts, and no broker has reached it yet. */
+function restartController(brokers: WatchedBrokers): void {
+  brokers.running.clear();
+  brokers.cluster.start(1);
+  brokers.cluster.runUntil(() => brokers.parts.leadership.isActive, "a controller is active");
+}
+
+describe("checks of listeners", () => {
+  test("the host checks the registered addresses every 30 s, and more often after a failure", () => {
+    const brokers = new WatchedBrokers();
+    const address = { host: "broker-101", port: 9092 };
+    expect(brokers.checks[0]).toMatchObject({ bridgeId: null, request: { addresses: [address] } });
+    brokers.checks.length = 0;
+    brokers.listeners.set(102, "refused");
+    brokers.pass(40_000);
+    expect(brokers.checks.map(({ request }) => request.brokerId)).toEqual([
+      101, 102, 103, 102, 102, 102, 102, 102,
+    ]);
+    expect(canCheck(brokers)).toEqual({ 101: true, 102: false, 103: true });
   });
 
   test.each([
-    ["a reset of both connections", {}, {}, {}, ["101 not-closed-by-broker"]],
-    ["an eviction", {}, BY_CLIENT, { limit: "unsent-bytes" }, ["101 not-closed-by-broker"]],
-    ["a lost WebSocket", { isBridged: true }, BY_CLIENT, {}, ["101 not-closed-by-broker"]],
-    ["the end of its heartbeats", {}, BY_CLIENT, null, []],
-    ["the end of its fetches", {}, null, BY_CLIENT, []],
-  ] as const)(
-    "a broker keeps its session after %s",
-    (_, source, heartbeatEnd, fetchEnd, verdicts) => {
-      const brokers = new WatchedBrokers({}, source);
-      brokers.disconnect(101, heartbeatEnd, fetchEnd);
-      brokers.pass(3000);
-      expect([brokers.verdicts, brokers.register(101)]).toEqual([verdicts, DUPLICATE]);
-    },
-  );
-
-  test.each([0, 500])(
-    "a broker that closes its connections %i ms after a suspension keeps its session",
-    (runningMs) => {
-      const brokers = new WatchedBrokers();
-      brokers.running.delete(101);
+    ["the only broker with it", "127.0.0.1", {}, [101], true],
+    ["two brokers", "127.0.0.1", {}, [101, 102], false],
+    ["a broker of a controller on the network", "10.0.0.1", {}, [101], false],
+    ["two brokers behind bridges", "10.0.0.1", BRIDGED, [101, 102], true],
+  ])(
+    "a loopback address of %s is checked only if it can mean nothing else",
+    (_, host, source, ids, isChecked) => {
+      const brokers = new WatchedBrokers(
+        {
+          ownFormat: (shared, id) => {
+            const controllers = shared.controllers.map((one) => ({ ...one, host }));
+            return ownFormat({ ...shared, controllers }, id, "initial");
+          },
+        },
+        source,
+      );
+      for (const id of ids) {
+        brokers.hosts.set(id, "localhost");
+        brokers.running.delete(id);
+      }
+      brokers.pass(11_000);
+      for (const id of ids) brokers.register(id);
+      for (const id of ids) brokers.connect(id);
       brokers.pass(2000);
-      brokers.running.add(101);
-      brokers.pass(runningMs);
-      brokers.disconnect(101);
-      brokers.pass(1000);
-      expect(brokers.verdicts).toEqual(["101 unsteady"]);
+      expect(canCheck(brokers)).toMatchObject({ 101: isChecked, 103: true });
     },
   );
 
-  test("a broker that has been slow gets eight of its round trips to reconnect", () => {
+  test("a bridge is asked on the connection with the heartbeats of its broker, and again on the next one", () => {
+    const brokers = new WatchedBrokers({}, BRIDGED);
+    const { contacts } = brokers.parts.leadership.active!.scope.detector;
+    const expected = () =>
+      BROKER_IDS.map((brokerId) => [brokerId, contacts.heartbeatsOf(brokerId)?.connectionId]);
+    const first = expected();
+    brokers.connect(101);
+    brokers.pass(1000);
+    expect(brokers.checks.map(({ request, bridgeId }) => [request.brokerId, bridgeId])).toEqual([
+      ...first,
+      expected()[0],
+    ]);
+  });
+});
+
+describe("closed connections", () => {
+  test("a crashed broker is fenced after the grace period, and its next process registers", () => {
     const brokers = new WatchedBrokers();
-    brokers.cluster.run(200);
-    brokers.pass(1);
-    brokers.disconnect(101);
-    brokers.pass(1590);
-    expect(brokers.verdicts).toEqual([]);
+    brokers.crash(101);
+    brokers.pass(10);
+    brokers.pass(39);
+    expect([brokers.verdicts, brokers.leaders()]).toEqual([[], [101, 102, 103]]);
+    brokers.pass(20);
+    expect(brokers.verdicts).toEqual(["101 connections-closed"]);
+    expect(brokers.leaders()).toEqual([102, 102, 103]);
+    expect(brokers.parts.metrics.fencings.get("connections-closed")).toBe(1);
+    expect(brokers.register(101)).toBe(ErrorCode.NONE);
+  });
+
+  test("a proof ends the waiting fetches of the other brokers, whose next ones show that they run", () => {
+    const brokers = new WatchedBrokers();
+    brokers.running.clear();
+    const responses = brokers.fetch(102, 500);
+    responses.length = 0;
+    brokers.crash(101);
+    brokers.pass(100);
+    expect([responses.length, brokers.verdicts]).toEqual([1, []]);
+    for (const id of [102, 103]) brokers.fetch(id);
     brokers.pass(20);
     expect(brokers.verdicts).toEqual(["101 connections-closed"]);
   });
 
-  test("a controller that has stalled in the grace period reads its connections before it decides", () => {
+  test("a listener that closes after the connections is checked again", () => {
     const brokers = new WatchedBrokers();
     brokers.disconnect(101);
-    brokers.cluster.nowMs += 900;
     brokers.pass(100);
+    brokers.listeners.set(101, "refused");
+    brokers.pass(100);
+    expect(brokers.verdicts).toEqual(["101 connections-closed"]);
+  });
+
+  test("without a grace period nothing is checked, and a crashed broker keeps its session", () => {
+    const brokers = new WatchedBrokers({
+      properties: { "quorate.broker.disconnect.grace.ms": "0" },
+    });
+    brokers.crash(101);
+    brokers.pass(8000);
+    expect([brokers.verdicts, brokers.register(101), brokers.checks]).toEqual([[], DUPLICATE, []]);
+    expect(canCheck(brokers)).toEqual({ 101: null, 102: null, 103: null });
+  });
+
+  test.each(["accepted", "failed"] as const)(
+    "a broker without connections keeps its session if a connection to its listener has %s",
+    (outcome) => {
+      const brokers = new WatchedBrokers();
+      brokers.listeners.set(101, outcome);
+      brokers.disconnect(101);
+      brokers.pass(SUSPECTED_MS);
+      expect([brokers.verdicts, brokers.register(101)]).toEqual([["101 no-proof"], DUPLICATE]);
+    },
+  );
+
+  test.each(["heartbeats", "fetches"] as const)(
+    "a broker whose listener refuses keeps its session if only its %s have ended",
+    (kind) => {
+      const brokers = new WatchedBrokers();
+      brokers.listeners.set(101, "refused");
+      brokers.disconnect(101, [kind]);
+      brokers.report(101, "closed");
+      brokers.pass(SUSPECTED_MS);
+      expect([brokers.verdicts, brokers.register(101)]).toEqual([[], DUPLICATE]);
+    },
+  );
+
+  test("a broker that returns within the grace period stays, although its listener has refused", () => {
+    const brokers = new WatchedBrokers({
+      properties: { "quorate.broker.disconnect.grace.ms": "3000" },
+    });
+    brokers.crash(101);
+    brokers.pass(2900);
+    brokers.listeners.clear();
     brokers.connect(101);
-    brokers.pass(1000);
+    brokers.pass(500);
+    brokers.disconnect(101);
+    brokers.pass(4000);
     expect(brokers.verdicts).toEqual([]);
   });
 
-  test.each([
-    ["its own", 101, "101 reconnecting"],
-    ["another", 102, "101 connections-closed"],
-  ])(
-    "an unidentified connection from %s address (%i) leads to the verdict %s",
-    (_, from, verdict) => {
-      const brokers = new WatchedBrokers();
-      brokers.disconnect(101);
-      brokers.open(from).call("apiVersions", {}, 0);
-      brokers.pass(2000);
-      expect(brokers.verdicts).toEqual([verdict]);
-    },
-  );
-
-  test.each([
-    ["within the grace period", 400, 3000, []],
-    ["after an early fencing", 600, 12_000, ["101 connections-closed"]],
-  ])(
-    "a broker that has returned %s keeps its session at its next disconnection",
-    (_, awayMs, backMs, earlier) => {
-      const brokers = new WatchedBrokers();
-      brokers.disconnect(101);
-      brokers.pass(awayMs);
-      brokers.connect(101);
-      brokers.pass(backMs);
-      const { leadership, metadata } = brokers.parts;
-      expect(
-        leadership.active?.scope.detector.watchedCount(metadata.view(), brokers.cluster.nowMs),
-      ).toBe(2);
-      brokers.disconnect(101);
-      brokers.pass(1000);
-      expect([brokers.verdicts, brokers.register(101)]).toEqual([
-        [...earlier, "101 flapping"],
-        DUPLICATE,
-      ]);
-    },
-  );
-
-  test.each([
-    [100, "101 several-brokers"],
-    [3000, "101 connections-closed"],
-  ])("a broker that vanishes %i ms after another one keeps its session", (apartMs, first) => {
+  test("a broker that has survived an early fencing keeps its session at its next disconnection", () => {
     const brokers = new WatchedBrokers();
-    brokers.disconnect(101);
-    brokers.pass(apartMs);
-    brokers.disconnect(102);
+    brokers.crash(101);
+    brokers.pass(600);
+    brokers.listeners.clear();
+    brokers.connect(101);
+    brokers.pass(12_000);
+    const { leadership, metadata } = brokers.parts;
+    expect(
+      leadership.active?.scope.detector.watchedCount(metadata.view(), brokers.cluster.nowMs),
+    ).toBe(2);
+    brokers.crash(101);
     brokers.pass(1000);
+    expect([brokers.verdicts, brokers.register(101)]).toEqual([
+      ["101 connections-closed", "101 flapping"],
+      DUPLICATE,
+    ]);
+  });
+
+  test.each([
+    [10, "101 several-brokers"],
+    [3000, "101 connections-closed"],
+  ])("a broker that crashes %i ms after another one keeps its session", (apartMs, first) => {
+    const brokers = new WatchedBrokers();
+    brokers.crash(101);
+    brokers.pass(1);
+    brokers.pass(apartMs);
+    brokers.crash(102);
+    brokers.pass(SUSPECTED_MS);
     expect(brokers.verdicts).toEqual([first, "102 several-brokers"]);
   });
 
   test("a broker that crashes after another one was lost with the active controller is fenced last, as in Kafka", () => {
     const brokers = new WatchedBrokers();
     brokers.createTopic("pair", [[101, 102]]);
-    brokers.running.clear();
-    brokers.cluster.start(1);
-    brokers.cluster.runUntil(() => brokers.parts.leadership.isActive, "a controller is active");
+    brokers.listeners.set(102, "failed");
+    restartController(brokers);
     for (const id of [101, 103]) brokers.connect(id);
     brokers.pass(2500);
-    brokers.disconnect(101);
+    brokers.crash(101);
     brokers.pass(11_000);
     // After two unclean restarts the last leader is elected. That must not be 102, which may have lost its page cache.
     expect([brokers.verdicts, brokers.topic("pair").partitions[0]?.lastKnownElr]).toEqual([
@@ -156,15 +223,39 @@ describe("closed connections", () => {
 
   test("a crashed broker keeps its session while only the next process of another one fetches", () => {
     const brokers = new WatchedBrokers();
+    brokers.connect(102);
     brokers.running.delete(102);
-    for (let second = 0; second < 5; second++) {
+    brokers.crash(101);
+    for (let passedMs = 0; passedMs < SUSPECTED_MS; passedMs += 500) {
       brokers.fetch(102);
-      brokers.pass(1000);
+      brokers.pass(500);
     }
-    brokers.fetch(102);
-    brokers.disconnect(101);
-    brokers.pass(1000);
     expect(brokers.verdicts).toEqual(["101 several-brokers"]);
+  });
+
+  test("a new active controller fences a broker that has not reached it, on proof and when it has heard all others", () => {
+    const brokers = new WatchedBrokers({}, BRIDGED);
+    restartController(brokers);
+    brokers.report(101, "closed");
+    brokers.connect(102);
+    brokers.pass(1500);
+    expect(brokers.verdicts).toEqual([]);
+    brokers.connect(103);
+    brokers.pass(30);
+    expect(brokers.verdicts).toEqual(["101 connections-closed"]);
+  });
+
+  test.each([
+    ["counts", "closed", BRIDGED, undefined, "101 connections-closed"],
+    ["does not count without a proof", "unknown", BRIDGED, undefined, "101 no-proof"],
+    ["does not count for another epoch", "closed", BRIDGED, 1, "101 no-proof"],
+    ["does not count without CLUSTER_ACTION", "closed", MALLORY, undefined, "101 no-proof"],
+  ] as const)("the report of a bridge %s", (_, state, source, epoch, verdict) => {
+    const brokers = new WatchedBrokers({ properties: AUTHORIZED }, BRIDGED);
+    brokers.report(101, state, source, epoch);
+    brokers.disconnect(101);
+    brokers.pass(SUSPECTED_MS);
+    expect(brokers.verdicts).toEqual([verdict]);
   });
 
   test.each([2000, 1])(
@@ -172,7 +263,7 @@ describe("closed connections", () => {
     (workBudget) => {
       const brokers = new WatchedBrokers({ workBudget });
       brokers.createTopic("solo", [[101]]);
-      brokers.disconnect(101);
+      brokers.crash(101);
       brokers.pass(1500);
       expect([brokers.leaders(), brokers.leaders("solo")]).toEqual([[102, 102, 103], [101]]);
       brokers.pass(9000);
@@ -186,22 +277,16 @@ describe("closed connections", () => {
     brokers.sendHeartbeat(101, true);
     brokers.pass(100);
     expect([brokers.verdicts, brokers.register(101)]).toEqual([["101 shut-down"], DUPLICATE]);
-    brokers.disconnect(101);
+    brokers.crash(101);
     brokers.pass(600);
     expect(brokers.register(101)).toBe(ErrorCode.NONE);
   });
 
   test("a client without CLUSTER_ACTION cannot get a broker fenced by imitating its crash", () => {
-    const properties = {
-      "authorizer.class.name": STANDARD_AUTHORIZER,
-      "super.users": "User:ANONYMOUS",
-      "controller.listener.names": "SSL",
-      listeners: "SSL://:9093",
-    };
-    const brokers = new WatchedBrokers({ properties });
-    brokers.connect(101, { listener: "SSL", certificatePrincipal: "User:mallory" });
+    const brokers = new WatchedBrokers({ properties: AUTHORIZED });
+    brokers.connect(101, MALLORY);
     brokers.pass(3000);
-    brokers.disconnect(101);
+    brokers.crash(101);
     brokers.pass(1000);
     expect(brokers.parts.metrics.requests.get("brokerHeartbeat")).toBe(3 * 12 + 2 * 2);
     expect(brokers.verdicts).toEqual([]);

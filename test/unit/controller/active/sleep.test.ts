@@ -25,7 +25,7 @@ test("a controller sleeps only if the hold would outlast the sleep", () => {
 
 test.each([
   ["stops fetching", (brokers: WatchedBrokers) => brokers.running.delete(101)],
-  ["closes its connections", (brokers: WatchedBrokers) => brokers.disconnect(101, {})],
+  ["closes its connections", (brokers: WatchedBrokers) => brokers.disconnect(101)],
 ])("a controller stays awake from the time when a broker %s until it is fenced", (_, fail) => {
   const brokers = watched();
   fail(brokers);

@@ -1,16 +1,18 @@
 /** A cluster whose brokers send their heartbeats and their fetches on separate connections, as stock brokers do. */
 
 import type { ConnectionSource } from "../../../../src/controller/kafka/kafka-connection.ts";
-import type { NodeEvent } from "../../../../src/controller/node-event.ts";
+import type { ListenerCheck } from "../../../../src/state/brokers/listener-checks.ts";
+import {
+  type ConnectOutcome,
+  ListenerHistory,
+  type ListenerState,
+} from "../../../../src/state/brokers/listener-history.ts";
 import { ELR_FEATURE } from "../../../../src/state/features/features.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import type { ClusterOptions } from "../../../harness/controller/cluster-options.ts";
 import type { Stream } from "../../../harness/controller/stream.ts";
 import { fetchFrom, heartbeat, registration } from "../kafka/requests.ts";
 
-type End = Omit<Extract<NodeEvent, { kind: "disconnected" }>, "kind" | "connectionId">;
-
-export const BY_CLIENT: End = { isEndedByClient: true };
 export const BROKER_IDS = [101, 102, 103];
 const CONTROLLER_ID = 1;
 const FETCH_MS = 500;
@@ -20,13 +22,26 @@ export class WatchedBrokers {
   readonly admin: Stream;
   /** The brokers that send requests while time passes. */
   readonly running = new Set<number>();
+  /** By broker id, the outcome of a connection to its listener; by default it is accepted. */
+  readonly listeners = new Map<number, ConnectOutcome>();
+  /** The checks that the controller has requested. */
+  readonly checks: ListenerCheck[] = [];
+  /** By broker id, the advertised host of its next registration. */
+  readonly hosts = new Map<number, string>();
+  readonly #histories = new Map<string, ListenerHistory>();
   readonly #source: ConnectionSource;
   readonly #epochs = new Map<number, bigint>();
   readonly #streams = new Map<number, { heartbeats: Stream; fetches: Stream }>();
 
   /** Each broker is the preferred leader of one partition of `orders`. */
   constructor(options: Partial<ClusterOptions> = {}, source: ConnectionSource = {}) {
-    this.cluster = new Cluster({ seed: 7, controllers: 1, ...options });
+    this.cluster = new Cluster({
+      seed: 7,
+      controllers: 1,
+      checksListeners: !source.isBridged,
+      ...options,
+    });
+    this.cluster.onCheck = (_, check) => this.#check(check);
     Object.assign(this.cluster.document.features, { [ELR_FEATURE]: 1 });
     this.cluster.format();
     this.#source = source;
@@ -101,6 +116,7 @@ export class WatchedBrokers {
     const { errorCode, brokerEpoch } = this.admin.call("brokerRegistration", {
       ...request,
       features,
+      listeners: [{ name: "PLAINTEXT", host: this.hosts.get(id) ?? `broker-${id}`, port: 9092 }],
     });
     if (errorCode === 0) this.#epochs.set(id, brokerEpoch);
     return errorCode;
@@ -116,16 +132,48 @@ export class WatchedBrokers {
     this.running.add(id);
   }
 
-  /** With null the connection stays open. */
-  disconnect(id: number, heartbeatEnd: End | null = BY_CLIENT, fetchEnd = heartbeatEnd): void {
-    const { heartbeats, fetches } = this.#streams.get(id)!;
+  /** The connections end, and the process keeps running. */
+  disconnect(
+    id: number,
+    ended: readonly ("heartbeats" | "fetches")[] = ["heartbeats", "fetches"],
+  ): void {
     this.running.delete(id);
-    for (const [{ connectionId }, end] of [
-      [heartbeats, heartbeatEnd],
-      [fetches, fetchEnd],
-    ] as const) {
-      if (end) this.cluster.deliver(CONTROLLER_ID, { kind: "disconnected", connectionId, ...end });
+    for (const kind of ended) {
+      const { connectionId } = this.#streams.get(id)![kind];
+      this.cluster.deliver(CONTROLLER_ID, { kind: "disconnected", connectionId });
     }
+  }
+
+  crash(id: number): void {
+    this.listeners.set(id, "refused");
+    this.disconnect(id);
+  }
+
+  /** The word of a bridge, on a connection of its own. */
+  report(
+    id: number,
+    state: ListenerState,
+    source = this.#source,
+    epoch = Number(this.#epochs.get(id)),
+  ): void {
+    const { connectionId } = this.open(id, source);
+    const report = { brokerId: id, epoch, state };
+    this.cluster.deliver(CONTROLLER_ID, { kind: "listeners-checked", connectionId, report });
+  }
+
+  #check({ request, bridgeId }: ListenerCheck): void {
+    this.checks.push({ request, bridgeId });
+    const { brokerId, epoch, addresses, isSuspected } = request;
+    const history = this.#histories.get(`${brokerId}/${epoch}`) ?? new ListenerHistory();
+    this.#histories.set(`${brokerId}/${epoch}`, history);
+    const outcomes = addresses.map(() => this.listeners.get(brokerId) ?? "accepted");
+    const report = {
+      brokerId,
+      epoch,
+      state: history.add(outcomes, isSuspected, this.cluster.nowMs),
+    };
+    const via = bridgeId === null ? {} : { connectionId: bridgeId };
+    this.cluster.deliver(CONTROLLER_ID, { kind: "listeners-checked", report, ...via });
   }
 
   sendHeartbeat(id: number, wantShutDown = false): void {
@@ -137,9 +185,17 @@ export class WatchedBrokers {
     this.#streams.get(id)!.heartbeats.post("brokerHeartbeat", request);
   }
 
-  fetch(id: number): void {
-    const request = fetchFrom(this.cluster, this.parts.log.endOffset, this.parts.replica.epoch, 0);
-    this.#streams.get(id)!.fetches.post("fetch", { ...request, replicaState: { replicaId: id } });
+  /** Returns the responses that the connection has received. */
+  fetch(id: number, maxWaitMs = 0): Uint8Array[] {
+    const request = fetchFrom(
+      this.cluster,
+      this.parts.log.endOffset,
+      this.parts.replica.epoch,
+      maxWaitMs,
+    );
+    const { fetches } = this.#streams.get(id)!;
+    fetches.post("fetch", { ...request, replicaState: { replicaId: id } });
+    return fetches.frames;
   }
 
   pass(ms: number): void {

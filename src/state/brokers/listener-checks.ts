@@ -1,0 +1,123 @@
+/**
+ * Requests checks of the listeners of brokers, and keeps their results. Every controller has one, whether it is active or not: after
+ * a failover it is too late to learn that the listeners of a crashed broker used to accept connections from this machine.
+ */
+
+import { SeededMap } from "../../base/seeded-keys.ts";
+import type { BrokerState, Endpoint, MetadataView } from "../model/metadata-view.ts";
+import { type ListenerReport, type ListenerRequest, ROUTINE_MS } from "./listener-history.ts";
+
+export interface ListenerCheck {
+  readonly request: ListenerRequest;
+  /** The connection of the bridge that makes the check; null for the host of this controller. */
+  readonly bridgeId: number | null;
+}
+
+interface CheckingHost {
+  /** The host name at which brokers reach this controller. */
+  readonly advertisedHost: string;
+}
+
+interface Entry {
+  readonly epoch: number;
+  bridgeId: number | null;
+  isOpen: boolean;
+  closedMs: number;
+  dueMs: number;
+  pauseMs: number;
+}
+
+/** Also the first pause after a failed check: a stock broker opens its listeners only after it is unfenced. */
+const SCAN_MS = 500;
+const MAX_CHECKS_PER_SCAN = 50;
+const MAX_ADDRESSES = 16;
+const LOOPBACK = /^(|localhost|127\.[\d.]+|0\.0\.0\.0|\[?[0:]+1?\]?)$/i;
+const NEVER = Number.NEGATIVE_INFINITY;
+
+export class ListenerChecks {
+  /** Null if only bridges make checks. */
+  readonly host: CheckingHost | null;
+  /** The checks that the node has not passed on yet. */
+  readonly requested: ListenerCheck[] = [];
+  /** By broker id. */
+  readonly #entries = new SeededMap<number, Entry>();
+  #scanMs = NEVER;
+
+  constructor(host: CheckingHost | null) {
+    this.host = host;
+  }
+
+  /** Requests the routine checks that are due. It needs no deadline, because a controller with brokers has events all the time. */
+  scan(viewOf: () => MetadataView, bridgeOf: (id: number) => number | null, nowMs: number): void {
+    if (nowMs < this.#scanMs) return;
+    this.#scanMs = nowMs + SCAN_MS;
+    const view = viewOf();
+    for (const [brokerId, { epoch }] of [...this.#entries])
+      if (view.broker(brokerId)?.epoch !== epoch) this.#entries.delete(brokerId);
+    for (const broker of view.brokers()) {
+      if (broker.fenced || this.requested.length >= MAX_CHECKS_PER_SCAN) continue;
+      const entry = this.#entryOf(broker);
+      const bridgeId = bridgeOf(broker.brokerId);
+      if (bridgeId !== entry.bridgeId) Object.assign(entry, unchecked(bridgeId));
+      if (nowMs < entry.dueMs) continue;
+      entry.dueMs = nowMs + entry.pauseMs;
+      entry.pauseMs = Math.min(2 * entry.pauseMs, ROUTINE_MS);
+      this.request(view, broker, { bridgeId, isSuspected: false });
+    }
+  }
+
+  request(
+    view: MetadataView,
+    { brokerId, epoch, endpoints }: BrokerState,
+    { bridgeId, isSuspected }: { bridgeId: number | null; isSuspected: boolean },
+  ): void {
+    if (bridgeId === null && this.host === null) return;
+    const addresses = endpoints
+      .slice(0, MAX_ADDRESSES)
+      // A bridge serves only its own machine, so it has the same loopback addresses as its broker.
+      .filter((endpoint) => bridgeId !== null || this.#namesBroker(view, endpoint))
+      .map(({ host, port }) => ({ host, port }));
+    this.requested.push({ request: { brokerId, epoch, addresses, isSuspected }, bridgeId });
+  }
+
+  /** The report must come from the host, or from a client that may act as a broker. */
+  onReport(view: MetadataView, { brokerId, epoch, state }: ListenerReport, nowMs: number): void {
+    const broker = view.broker(brokerId);
+    if (broker?.epoch !== epoch) return;
+    const entry = this.#entryOf(broker);
+    if (state === "closed") entry.closedMs = nowMs;
+    if (state === "open") entry.dueMs = nowMs + ROUTINE_MS;
+    else if (entry.isOpen) Object.assign(entry, { dueMs: nowMs + SCAN_MS, pauseMs: SCAN_MS });
+    entry.isOpen = state === "open";
+  }
+
+  /** True if the last check has shown that a crash of the broker could be proven. */
+  isOpen(broker: BrokerState): boolean {
+    return this.#entryOf(broker).isOpen;
+  }
+
+  /** The time of the last proof that the process has ended; -Infinity without one. */
+  closedMs(broker: BrokerState): number {
+    return this.#entryOf(broker).closedMs;
+  }
+
+  /** False for a loopback address that may be meant for another machine. */
+  #namesBroker(view: MetadataView, { host, port }: Endpoint): boolean {
+    if (!LOOPBACK.test(host)) return true;
+    if (!LOOPBACK.test(this.host?.advertisedHost ?? "")) return false;
+    const isSame = (other: Endpoint): boolean => other.port === port && other.host === host;
+    return view.brokers().filter(({ endpoints }) => endpoints.some(isSame)).length === 1;
+  }
+
+  #entryOf({ brokerId, epoch }: BrokerState): Entry {
+    const known = this.#entries.get(brokerId);
+    if (known?.epoch === epoch) return known;
+    const entry = { epoch, closedMs: NEVER, ...unchecked(null) };
+    this.#entries.set(brokerId, entry);
+    return entry;
+  }
+}
+
+function unchecked(bridgeId: number | null) {
+  return { bridgeId, isOpen: false, dueMs: NEVER, pauseMs: SCAN_MS };
+}
