@@ -312,9 +312,7 @@ export class NodeConnections {
     const connection = this.#connections.get(connectionId);
     if (connection === undefined) return;
     const parts = this.#parts();
-    const detector = parts?.leadership.active?.scope.detector;
-    if (parts !== null)
-      detector?.onConnectionEnded(() => parts.metadata.view(), connection, parts.scheduler.nowMs);
+    parts?.leadership.active?.brokers.onConnectionEnded(connection, parts.scheduler.nowMs);
     this.#connectionTokens.remove(connection);
     this.#sasl.remove(connection);
     this.#outbox.remove(connection);

@@ -5,6 +5,7 @@
 
 import type { Steps } from "../../base/steps.ts";
 import { withCause } from "../../protocol/batch-cause.ts";
+import type { ContactConnection } from "../../state/brokers/broker-contacts.ts";
 import type { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
 import {
   type DepartureContext,
@@ -50,7 +51,9 @@ export class BrokerMonitor {
     this.#answerFetches = answerFetches;
     this.#sessions = scope.sessions;
     this.#sessionTimeoutMs = scope.settings.config.brokerSessionTimeoutMs;
-    scope.detector.activate(scope.metadata.view(), nowMs);
+    // A broker may have crashed together with the previous active controller.
+    for (const broker of scope.metadata.view().brokers())
+      if (!broker.fenced) scope.detector.suspect(broker, false, nowMs);
     this.#sessions.activate(scope.metadata.view().brokers(), nowMs);
     // Finishes the leader elections that the previous active controller left undone.
     this.#sessions.leaderless.restart(FIRST_PARTITION);
@@ -61,6 +64,13 @@ export class BrokerMonitor {
     if (this.#isQueued) return Number.POSITIVE_INFINITY;
     if (this.#sessions.hasUnfinishedWork) return 0;
     return Math.min(this.#nextCheckMs, this.#scope.detector.nextDeadlineMs());
+  }
+
+  onConnectionEnded(connection: ContactConnection, nowMs: number): void {
+    const { detector, metadata } = this.#scope;
+    const brokerId = detector.contacts.onEnded(connection);
+    const broker = brokerId === null ? null : metadata.view().broker(brokerId);
+    if (broker !== null) detector.suspect(broker, true, nowMs);
   }
 
   /** See `FailureDetector.canSleep`. */
@@ -97,7 +107,9 @@ export class BrokerMonitor {
     }
     this.#wasPaused = false;
     const context = departureContext(this.#scope, nowMs);
-    const gone = detector.takeGoneBroker(view, nowMs, this.#answerFetches);
+    const gone = detector.takeGoneBroker(view, nowMs);
+    if (detector.needsFetches) this.#answerFetches();
+    detector.needsFetches = false;
     const fencing = gone ? decideFenceGoneBroker(view, gone, context) : this.#check(view, context);
     const decision: Pick<Decision<null>, "records" | "cause"> | null =
       this.#sessions.apply(fencing ?? decideNextDeparture(view, context)) ??

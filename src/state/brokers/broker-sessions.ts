@@ -18,6 +18,8 @@ interface Session {
   lastHeartbeatMs?: number;
   /** The failure detector has concluded that the process has ended. A heartbeat disproves that. */
   isGone: boolean;
+  /** Stays true after such a heartbeat. */
+  wasGone?: true;
   /** The offset of the last record that the broker has applied, from its heartbeats; -1 before the first one. */
   metadataOffset: number;
   /** The broker has requested a controlled shutdown and has not registered again since. */
@@ -111,7 +113,12 @@ export class BrokerSessions {
   /** The process of this incarnation has ended, so its session no longer keeps the next one from registering. */
   onGone({ brokerId, epoch }: BrokerState): void {
     const session = this.#sessions.get(brokerId);
-    if (session?.epoch === epoch) session.isGone = true;
+    if (session?.epoch === epoch) Object.assign(session, { isGone: true, wasGone: true });
+  }
+
+  wasGone({ brokerId, epoch }: BrokerState): boolean {
+    const session = this.#sessions.get(brokerId);
+    return session?.epoch === epoch && session.wasGone === true;
   }
 
   isGone({ brokerId, epoch }: BrokerState): boolean {

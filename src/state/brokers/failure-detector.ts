@@ -5,7 +5,7 @@
 
 import { SeededMap } from "../../base/seeded-keys.ts";
 import type { BrokerState, MetadataView } from "../model/metadata-view.ts";
-import { BrokerContacts, type ContactConnection } from "./broker-contacts.ts";
+import { BrokerContacts } from "./broker-contacts.ts";
 import type { ExpiryCause } from "./broker-departures.ts";
 import type { BrokerSessions } from "./broker-sessions.ts";
 import type { ListenerChecks } from "./listener-checks.ts";
@@ -53,8 +53,8 @@ export class FailureDetector {
   readonly #listeners: ListenerChecks;
   /** By broker id. */
   readonly #suspicions = new SeededMap<number, Suspicion>();
-  /** By broker id, the last epoch that has counted as gone. If that incarnation still runs, its listeners prove nothing. */
-  readonly #goneEpochs = new SeededMap<number, number>();
+  /** Set when the waiting fetches of brokers should be answered, so that their next ones show that they run. */
+  needsFetches = false;
   #lastEarlyFencingMs = NEVER;
   /** The last time at which all unfenced brokers were silent. */
   #allSilentMs = NEVER;
@@ -69,19 +69,10 @@ export class FailureDetector {
     this.#listeners = listeners;
   }
 
-  /** A broker may have crashed together with the previous active controller. */
-  activate(view: MetadataView, nowMs: number): void {
-    for (const broker of unfencedBrokers(view)) this.#suspect(broker, false, nowMs);
-  }
-
-  onConnectionEnded(
-    viewOf: () => MetadataView,
-    connection: ContactConnection,
-    nowMs: number,
-  ): void {
-    const brokerId = this.contacts.onEnded(connection);
-    const broker = brokerId === null ? null : viewOf().broker(brokerId);
-    if (broker !== null) this.#suspect(broker, true, nowMs);
+  /** To be called when the last connection of a broker has ended, or with `wasConnected` false for each broker after an election. */
+  suspect({ brokerId, epoch }: BrokerState, wasConnected: boolean, nowMs: number): void {
+    if (this.#config.brokerDisconnectGraceMs === 0) return;
+    this.#suspicions.set(brokerId, { epoch, sinceMs: nowMs, wasConnected, dueMs: nowMs });
   }
 
   /** To be called when `ListenerChecks` has got a proof. */
@@ -97,28 +88,22 @@ export class FailureDetector {
     return deadlineMs;
   }
 
-  /**
-   * Examines the suspects that are due. Returns an unfenced broker whose process is gone, or null. `askOthers` must answer the
-   * waiting fetches of brokers, whose next ones then show that they run.
-   */
-  takeGoneBroker(view: MetadataView, nowMs: number, askOthers: () => void): BrokerState | null {
-    for (const [broker, suspicion] of this.#dueSuspects(view, nowMs)) {
+  /** Examines the suspects that are due. Returns an unfenced broker whose process is gone, or null. */
+  takeGoneBroker(view: MetadataView, nowMs: number): BrokerState | null {
+    for (const [brokerId, suspicion] of [...this.#suspicions]) {
+      const broker = view.broker(brokerId);
+      const isCurrent = broker?.epoch === suspicion.epoch && this.#isAway(broker, suspicion, nowMs);
+      if (!isCurrent) this.#suspicions.delete(brokerId);
+      if (!isCurrent || nowMs < suspicion.dueMs) continue;
       const doubt = this.#doubtAbout(broker, suspicion, view, nowMs);
-      const graceEndMs = suspicion.sinceMs + this.#config.brokerDisconnectGraceMs;
-      if (doubt === "several-brokers" && !suspicion.hasAskedOthers) {
-        suspicion.hasAskedOthers = true;
-        askOthers();
-      }
-      if (doubt === null && nowMs >= graceEndMs) {
-        this.#suspicions.delete(broker.brokerId);
-        this.#goneEpochs.set(broker.brokerId, broker.epoch);
-        this.#sessions.onGone(broker);
-        if (broker.fenced) continue;
-        this.#lastEarlyFencingMs = nowMs;
-        return broker;
-      }
-      if (doubt === null) suspicion.dueMs = graceEndMs;
-      else this.#postpone(broker, suspicion, { doubt, view, nowMs });
+      suspicion.dueMs = suspicion.sinceMs + this.#config.brokerDisconnectGraceMs;
+      if (doubt !== null) this.#postpone(broker, suspicion, doubt, view, nowMs);
+      if (doubt !== null || nowMs < suspicion.dueMs) continue;
+      this.#suspicions.delete(brokerId);
+      this.#sessions.onGone(broker);
+      if (broker.fenced) continue;
+      this.#lastEarlyFencingMs = nowMs;
+      return broker;
     }
     return null;
   }
@@ -127,7 +112,7 @@ export class FailureDetector {
   canCheck(broker: BrokerState): boolean | null {
     const isOff = this.#config.brokerDisconnectGraceMs === 0 || broker.fenced;
     if (isOff || this.contacts.heartbeatsOf(broker.brokerId) === null) return null;
-    return this.#listeners.isOpen(broker) && !this.#hasSurvived(broker);
+    return this.#listeners.isOpen(broker) && !this.#sessions.wasGone(broker);
   }
 
   /** The number of brokers that would be fenced early if one of them crashed now. */
@@ -201,26 +186,11 @@ export class FailureDetector {
     return this.#sessions.lastContactMs(broker) < this.#allSilentMs;
   }
 
-  #suspect({ brokerId, epoch }: BrokerState, wasConnected: boolean, nowMs: number): void {
-    if (this.#config.brokerDisconnectGraceMs === 0) return;
-    this.#suspicions.set(brokerId, { epoch, sinceMs: nowMs, wasConnected, dueMs: nowMs });
-  }
-
-  /** Also ends the suspicions of the brokers that have returned, or have no session any more. */
-  #dueSuspects(view: MetadataView, nowMs: number): [BrokerState, Suspicion][] {
-    const due: [BrokerState, Suspicion][] = [];
-    for (const [brokerId, suspicion] of [...this.#suspicions]) {
-      const broker = view.broker(brokerId);
-      const isOver =
-        broker?.epoch !== suspicion.epoch ||
-        this.contacts.isConnected(brokerId) ||
-        // Heartbeats can also arrive over HTTP.
-        this.#sessions.lastHeartbeatMs(broker) > suspicion.sinceMs ||
-        !this.#sessions.hasValidSession(brokerId, broker.epoch, nowMs);
-      if (isOver) this.#suspicions.delete(brokerId);
-      else if (nowMs >= suspicion.dueMs) due.push([broker, suspicion]);
-    }
-    return due;
+  /** False when the broker has returned, also over HTTP, or has no session any more. */
+  #isAway(broker: BrokerState, { sinceMs, epoch }: Suspicion, nowMs: number): boolean {
+    if (this.contacts.isConnected(broker.brokerId)) return false;
+    if (this.#sessions.lastHeartbeatMs(broker) > sinceMs) return false;
+    return this.#sessions.hasValidSession(broker.brokerId, epoch, nowMs);
   }
 
   #doubtAbout(
@@ -233,7 +203,7 @@ export class FailureDetector {
     const oldestMs = Math.max(sinceMs - SUSPICION_MS, this.#sessions.lastHeartbeatMs(broker));
     if (this.#listeners.closedMs(broker) < oldestMs) return "no-proof";
     if (broker.fenced) return null;
-    if (this.#hasSurvived(broker)) return "flapping";
+    if (this.#sessions.wasGone(broker)) return "flapping";
     if (this.#hasFencedLately(nowMs)) return "several-brokers";
     // Kafka fences in the order of the failures. Another order could leave the last ISR to a broker that has failed earlier.
     const isHeard = (other: BrokerState): boolean =>
@@ -248,7 +218,9 @@ export class FailureDetector {
   #postpone(
     broker: BrokerState,
     suspicion: Suspicion,
-    { doubt, view, nowMs }: { doubt: Doubt; view: MetadataView; nowMs: number },
+    doubt: Doubt,
+    view: MetadataView,
+    nowMs: number,
   ): void {
     const { sinceMs, wasConnected } = suspicion;
     const endMs = sinceMs + this.#config.brokerDisconnectGraceMs + SUSPICION_MS;
@@ -256,18 +228,17 @@ export class FailureDetector {
       this.#suspicions.delete(broker.brokerId);
       if (!broker.fenced && (wasConnected || doubt !== "no-proof"))
         this.#sessions.events.onDisconnected(broker, doubt);
-    } else if (doubt === "several-brokers") suspicion.dueMs = nowMs + POLL_MS;
-    else if (this.#listeners.host === null) suspicion.dueMs = endMs;
+    } else if (doubt === "several-brokers") {
+      suspicion.dueMs = nowMs + POLL_MS;
+      this.needsFetches ||= !suspicion.hasAskedOthers;
+      suspicion.hasAskedOthers = true;
+    } else if (this.#listeners.host === null) suspicion.dueMs = endMs;
     else {
       // The system closes the sockets of a process one after the other, so the first check can come too early.
       suspicion.dueMs = Math.min(nowMs + Math.max(nowMs - sinceMs, POLL_MS), endMs);
       if (this.#suspicions.size <= MAX_CHECKED_SUSPECTS)
         this.#listeners.request(view, broker, { bridgeId: null, isSuspected: true });
     }
-  }
-
-  #hasSurvived({ brokerId, epoch }: BrokerState): boolean {
-    return this.#goneEpochs.get(brokerId) === epoch;
   }
 
   #hasFencedLately(nowMs: number): boolean {

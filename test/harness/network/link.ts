@@ -4,7 +4,7 @@
  */
 
 import { once } from "node:events";
-import { connect, createServer, type AddressInfo, type Server, type Socket } from "node:net";
+import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { LOOPBACK } from "../../../host/ports.ts";
 import { waitMs } from "../wait.ts";
 

@@ -9,8 +9,8 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
     description: "a crashed broker keeps its partitions until its session ends",
     patches: [
       {
-        file: "src/state/brokers/failure-detector.ts",
-        find: "if (broker !== null) this.#suspect(broker, true, nowMs);",
+        file: "src/controller/active/broker-monitor.ts",
+        find: "if (broker !== null) detector.suspect(broker, true, nowMs);",
         replace: "",
       },
     ],
@@ -94,7 +94,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/state/brokers/failure-detector.ts",
-        find: 'if (this.#hasSurvived(broker)) return "flapping";',
+        find: 'if (this.#sessions.wasGone(broker)) return "flapping";',
         replace: "",
       },
     ],
@@ -129,8 +129,8 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
     description: "a broker that crashes with the active controller gets a full session",
     patches: [
       {
-        file: "src/state/brokers/failure-detector.ts",
-        find: "this.#suspect(broker, false, nowMs);",
+        file: "src/controller/active/broker-monitor.ts",
+        find: "scope.detector.suspect(broker, false, nowMs);",
         replace: "void broker;",
       },
     ],

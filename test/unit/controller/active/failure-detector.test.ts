@@ -241,7 +241,7 @@ describe("closed connections", () => {
     brokers.pass(1500);
     expect(brokers.verdicts).toEqual([]);
     brokers.connect(103);
-    brokers.pass(30);
+    brokers.pass(50);
     expect(brokers.verdicts).toEqual(["101 connections-closed"]);
   });
 
