@@ -106,6 +106,8 @@ export interface Plan {
   readonly parkIdleMs?: number;
   /** The hosts check the listeners of brokers, and the run has the episodes of `fencing/`. */
   readonly checksListeners?: boolean;
+  /** Of these episodes only the one with this name. */
+  readonly fencingEpisode?: string;
   readonly rates: Rates;
   readonly speeds: Speeds;
   /** By controller: initial clock skew. */

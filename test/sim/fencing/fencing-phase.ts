@@ -19,7 +19,8 @@ const OWN_PORTS = [PORTS.clients, PORTS.replication];
 const PROOF_EPISODES = [
   rejectFromStart,
   rejectLater,
-  interceptSome,
+  refuseOneListener,
+  refuseOneAndDropOne,
   restartSidecarTwice,
   crashBesideSilent,
   crashTwo,
@@ -28,8 +29,10 @@ const PROOF_EPISODES = [
 
 export function runFencing(world: World): void {
   if (world.plan.checksListeners !== true) return;
-  const drawn = PROOF_EPISODES.filter(() => world.network.below(2) === 0);
+  const { fencingEpisode: only } = world.plan;
+  const drawn = PROOF_EPISODES.filter(() => only !== undefined || world.network.below(2) === 0);
   for (const episode of [restartProxy, crashOne, ...drawn, cutAllLinks, losePower]) {
+    if (only !== undefined && episode.name !== only) continue;
     pass(world, SESSION_END_MS);
     const broker = world.brokers[world.network.below(world.brokers.length)];
     if (broker !== undefined) episode(world, broker);
@@ -66,12 +69,16 @@ function rejectLater(world: World, broker: Broker): void {
   endInterception(world, broker);
 }
 
-/** The proxy also carries one listener. The other one accepts, or does not respond. */
-function interceptSome(world: World, broker: Broker): void {
+/** The proxy also carries one listener. */
+function refuseOneListener(world: World, broker: Broker): void {
   broker.intercepted.set(PORTS.clients, "refused");
-  if (world.network.below(2) === 0) broker.intercepted.set(PORTS.replication, "failed");
   restartProxy(world, broker);
   endInterception(world, broker);
+}
+
+function refuseOneAndDropOne(world: World, broker: Broker): void {
+  broker.intercepted.set(PORTS.replication, "failed");
+  refuseOneListener(world, broker);
 }
 
 /** A proxy that carries all listeners looks like a crash, but only the first time. */

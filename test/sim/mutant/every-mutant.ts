@@ -28,7 +28,7 @@ export const everyMutant: readonly Mutant[] = [
   ...REPLICATION_MUTANTS,
   ...VOTER_MUTANTS.map((mutant) => ({ ...mutant, favour: withVoterChanges })),
   ...PARKING_MUTANTS.map((mutant) => ({ ...mutant, favour: withParking })),
-  ...FENCING_MUTANTS.map((mutant) => ({ ...mutant, favour: withFencingRules })),
+  ...FENCING_MUTANTS.map((mutant) => ({ favour: withFencingRules, ...mutant })),
   ...METADATA_MUTANTS,
   ...OPERATION_MUTANTS.map((mutant) => ({ ...mutant, favour: withOperations })),
   ...IDEMPOTENCY_MUTANTS.map((mutant) => ({ ...mutant, needsIdempotencyKeys: true })),

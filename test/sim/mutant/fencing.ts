@@ -1,6 +1,13 @@
 /** Planted bugs in the failure detector. */
 
+import { withFencingRules } from "../fencing/fencing-plan.ts";
+import type { Plan } from "../plan.ts";
 import type { Mutant } from "./mutant.ts";
+
+/** The plan without faults, and with one episode of `fencing-phase.ts`. */
+function inEpisode(fencingEpisode: string): (plan: Plan) => Plan {
+  return (plan) => ({ ...withFencingRules(plan), faults: [], fencingEpisode });
+}
 
 export const FENCING_MUTANTS: readonly Mutant[] = [
   {
@@ -17,6 +24,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "fencing-without-proof",
+    favour: inEpisode("restartProxy"),
     detectedBy: "heartbeats-keep-sessions",
     description: "closed connections suffice for an early fencing",
     patches: [
@@ -29,6 +37,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "first-refusal-is-proof",
+    favour: inEpisode("rejectFromStart"),
     detectedBy: "heartbeats-keep-sessions",
     description: "listeners that have never accepted a connection prove a crash",
     patches: [
@@ -41,6 +50,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "later-firewall-is-proof",
+    favour: inEpisode("rejectLater"),
     detectedBy: "heartbeats-keep-sessions",
     description: "listeners that have refused a routine check prove a crash",
     patches: [
@@ -53,6 +63,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "one-refusal-is-proof",
+    favour: inEpisode("refuseOneListener"),
     detectedBy: "heartbeats-keep-sessions",
     description: "one listener that refuses proves a crash, although another one accepts",
     patches: [
@@ -65,6 +76,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "timeout-is-proof",
+    favour: inEpisode("refuseOneAndDropOne"),
     detectedBy: "heartbeats-keep-sessions",
     description: "a listener that does not respond counts as one that refuses",
     patches: [
@@ -77,6 +89,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "foreign-loopback-checked",
+    favour: inEpisode("rejectFromStart"),
     detectedBy: "heartbeats-keep-sessions",
     description: "a host checks a loopback address that is meant for another machine",
     patches: [
@@ -89,6 +102,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "disproven-proof-repeated",
+    favour: inEpisode("restartSidecarTwice"),
     detectedBy: "live-broker-stays",
     description: "a broker that has survived a proof is fenced early again",
     patches: [
@@ -101,6 +115,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "silent-brokers-ignored",
+    favour: inEpisode("crashBesideSilent"),
     detectedBy: "one-failure-at-a-time",
     description: "a broker is fenced early although another one has not been heard since",
     patches: [
@@ -113,6 +128,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "early-fencings-in-a-row",
+    favour: inEpisode("crashTwo"),
     detectedBy: "one-failure-at-a-time",
     description: "two brokers are fenced early within one session",
     patches: [
@@ -125,6 +141,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "no-suspects-after-election",
+    favour: inEpisode("crashWithController"),
     detectedBy: "crash-is-detected",
     description: "a broker that crashes with the active controller gets a full session",
     patches: [
