@@ -40,14 +40,19 @@ export function runFencing(world: World): void {
   pass(world, SESSION_END_MS);
 }
 
-/** The connections of a live broker end, and it cannot open new ones for a while. */
-function restartProxy(world: World, broker: Broker): void {
-  const before = isrCount(world, broker);
+/** The connections of a live broker end, and it cannot open new ones for a while. Returns whether it has counted as gone. */
+function disconnect(world: World, broker: Broker): boolean {
   broker.silence(PROXY_DOWN_MS);
   broker.closeConnections();
+  pass(world, PROXY_DOWN_MS);
+  const wasGone = isGone(world, broker);
   pass(world, EARLY_MS);
-  if (isrCount(world, broker) < before)
-    world.stop("live-broker-stays", `broker ${broker.id} has left an ISR although it runs`);
+  return wasGone;
+}
+
+function restartProxy(world: World, broker: Broker): void {
+  if (disconnect(world, broker))
+    world.stop("live-broker-stays", `broker ${broker.id} counts as gone although it runs`);
 }
 
 /** Only the address `localhost` has ever accepted, for another program, which ends. */
@@ -88,14 +93,9 @@ function restartSidecarTwice(world: World, broker: Broker): void {
   };
   world.checker.brokerEnded(broker.id, broker.epoch);
   refuse();
-  broker.silence(PROXY_DOWN_MS);
-  broker.closeConnections();
-  pass(world, PROXY_DOWN_MS);
-  const isGone = world.leader?.instance?.node.parts?.leadership.active?.scope.sessions.isGone(
-    viewOf(world).broker(broker.id)!,
-  );
+  const wasGone = disconnect(world, broker);
   endInterception(world, broker);
-  if (isGone) {
+  if (wasGone) {
     refuse();
     restartProxy(world, broker);
     endInterception(world, broker);
@@ -125,10 +125,9 @@ function crashTwo(world: World, first: Broker): void {
 }
 
 function crashWithoutFencing(world: World, broker: Broker, when: string): void {
-  const before = isrCount(world, broker);
   broker.crash(false);
   pass(world, EARLY_MS);
-  if (isrCount(world, broker) < before)
+  if (isGone(world, broker))
     world.stop("one-failure-at-a-time", `broker ${broker.id} is removed early ${when}`);
   broker.start();
   pass(world, SESSION_END_MS);
@@ -147,8 +146,10 @@ function otherThan({ brokers }: World, broker: Broker): Broker {
   return brokers[(brokers.indexOf(broker) + 1) % brokers.length]!;
 }
 
-function isrCount(world: World, broker: Broker): number {
-  return partitionsOf(world, broker).filter(({ isr }) => isr.includes(broker.id)).length;
+function isGone(world: World, { id }: Broker): boolean {
+  const sessions = world.leader?.instance?.node.parts?.leadership.active?.scope.sessions;
+  const registered = viewOf(world).broker(id);
+  return registered !== null && sessions?.isGone(registered) === true;
 }
 
 function crashOne(world: World, broker: Broker, crashController?: () => void): void {
