@@ -23,6 +23,7 @@ const PROOF_EPISODES = [
   refuseOneAndDropOne,
   restartSidecarTwice,
   crashBesideSilent,
+  crashBesideRestarted,
   crashTwo,
   crashWithController,
 ];
@@ -114,6 +115,17 @@ function crashBesideSilent(world: World, broker: Broker): void {
   otherThan(world, broker).silence(2 * EARLY_MS);
   pass(world, PROXY_DOWN_MS);
   crashWithoutFencing(world, broker, "while another one is silent");
+}
+
+/** The other broker has crashed without a proof. Its next process fetches, and cannot register yet. */
+function crashBesideRestarted(world: World, broker: Broker): void {
+  const other = otherThan(world, broker);
+  other.intercepted.set(PORTS.clients, "failed");
+  other.crash(false);
+  other.start();
+  pass(world, PROXY_DOWN_MS);
+  crashWithoutFencing(world, broker, "while only the next process of another one is heard");
+  endInterception(world, other);
 }
 
 function crashTwo(world: World, first: Broker): void {

@@ -127,6 +127,19 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
+    name: "next-process-counts-as-heard",
+    favour: inEpisode("crashBesideRestarted"),
+    detectedBy: "one-failure-at-a-time",
+    description: "the fetches of a restarted broker show that its previous process runs",
+    patches: [
+      {
+        file: "src/state/brokers/broker-contacts.ts",
+        find: "!contact?.heartbeats || !contact.fetches || !contact.areFetchesConfirmed",
+        replace: "!contact?.fetches",
+      },
+    ],
+  },
+  {
     name: "early-fencings-in-a-row",
     favour: inEpisode("crashTwo"),
     detectedBy: "one-failure-at-a-time",
