@@ -111,7 +111,7 @@ async function readQuorum(client: QuorateClient, metrics: string): Promise<Quoru
 
 async function readPartitions(client: QuorateClient): Promise<PartitionFacts> {
   const { value: counts } = await client.cluster.counts();
-  const brokers = await client.brokers.list().all();
+  const brokers = await client.brokers.list({ includeHeartbeatAge: true }).all();
   // The counts of replicas read all partitions.
   const isComplete = counts.offline_partitions + counts.under_replicated_partitions === 0;
   if (isComplete && new Set(brokers.map(({ rack }) => rack)).size < 2)

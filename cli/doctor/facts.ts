@@ -62,7 +62,7 @@ export interface PartitionFacts {
   >;
   readonly brokers: readonly Pick<
     KafkaBroker,
-    "broker_id" | "rack" | "maintenance" | "failed_log_dirs"
+    "broker_id" | "rack" | "maintenance" | "failed_log_dirs" | "can_check_listeners"
   >[];
   /** Absent if they were not needed, or could not be read. */
   readonly replicaCounts?: KafkaReplicaCounts["brokers"];

@@ -313,7 +313,10 @@ export class BrokersEndpoints extends Area {
    */
   list(
     options: common.ReadOptions & {
-      /** Include heartbeat_age_ms and metadata_offset. Not with at_offset. Default: false. */
+      /**
+       * Include heartbeat_age_ms, metadata_offset and can_check_listeners. Not with at_offset.
+       * Default: false.
+       */
       readonly includeHeartbeatAge?: boolean | undefined;
     } = {},
   ): Listing<types.KafkaBrokerList> {
@@ -357,7 +360,10 @@ export class BrokersEndpoints extends Area {
   get(
     brokerId: number,
     options: common.ReadOptions & {
-      /** Include heartbeat_age_ms and metadata_offset. Not with at_offset. Default: false. */
+      /**
+       * Include heartbeat_age_ms, metadata_offset and can_check_listeners. Not with at_offset.
+       * Default: false.
+       */
       readonly includeHeartbeatAge?: boolean | undefined;
     } = {},
   ): Promise<ApiResponse<types.KafkaBroker>> {

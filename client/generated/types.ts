@@ -198,6 +198,12 @@ export interface KafkaBroker {
    */
   readonly heartbeat_age_ms?: number | null | undefined;
   /**
+   * Only with include_heartbeat_age. Whether the active controller could prove a crash of the
+   * broker at its listeners. Null for a fenced broker, for one without a Kafka connection, and
+   * if early fencing is off.
+   */
+  readonly can_check_listeners?: boolean | null | undefined;
+  /**
    * Only with include_heartbeat_age. The offset that the last heartbeat has reported; null if
    * there was none since the broker was unfenced or the controller elected.
    */

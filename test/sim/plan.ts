@@ -104,8 +104,10 @@ export interface Plan {
   readonly voterChanges?: VoterChanges;
   /** Absent when the controllers never park. Otherwise their quorate.park.idle.ms. */
   readonly parkIdleMs?: number;
-  /** The hosts report that a crashed broker has closed its connections, and the run has the episodes of `fencing/`. */
-  readonly reportsCrashes?: boolean;
+  /** The hosts check the listeners of brokers, and the run has the episodes of `fencing/`. */
+  readonly checksListeners?: boolean;
+  /** Of these episodes only the one with this name. */
+  readonly fencingEpisode?: string;
   /** A broker that is wiped, and some that shut down, return with new log directories, and assign their replicas to them. */
   readonly replacesDisks?: boolean;
   readonly rates: Rates;

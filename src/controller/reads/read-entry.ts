@@ -8,6 +8,7 @@ import type {
   BrokerSessions,
   ReadonlyBrokerSessions,
 } from "../../state/brokers/broker-sessions.ts";
+import type { FailureDetector } from "../../state/brokers/failure-detector.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
 import type { ClusterCounts } from "../../state/table/cluster-counts.ts";
 import type { QuorumDescription } from "../api/read-result.ts";
@@ -35,6 +36,7 @@ export interface ReadContext {
     | (ReadonlyBrokerSessions &
         Pick<BrokerSessions, "isOverdue" | "maxHeartbeatAgeMs" | "metadataOffset">)
     | undefined;
+  readonly detector?: Pick<FailureDetector, "canCheck"> | undefined;
   quorum(): QuorumDescription;
   /** The time of the batch at the offset of the read; null when the log no longer has it. */
   timestampMs(): number | null;

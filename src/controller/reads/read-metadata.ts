@@ -84,7 +84,7 @@ export const clusterReads = {
   heartbeats: metadataRead({
     input: {},
     permission: describeCluster,
-    run(view, _, { sessions, nowMs }) {
+    run(view, _, { sessions, detector, nowMs }) {
       const ages = view.brokers().map((broker) => {
         const ageMs = sessions?.sinceContactMs(broker, nowMs) ?? null;
         // A heartbeat can arrive while the read waits for its barrier.
@@ -94,7 +94,14 @@ export const clusterReads = {
         .brokers()
         .map((broker) => [broker.brokerId, sessions?.metadataOffset(broker) ?? -1] as const)
         .filter(([, offset]) => offset >= 0);
-      return { agesMs: Object.fromEntries(ages), offsets: Object.fromEntries(offsets) };
+      const checks = view
+        .brokers()
+        .map((broker) => [broker.brokerId, detector?.canCheck(broker) ?? null] as const);
+      return {
+        agesMs: Object.fromEntries(ages),
+        offsets: Object.fromEntries(offsets),
+        canCheck: Object.fromEntries(checks),
+      };
     },
   }),
   /** Explains the response to a request of a broker, which need not have the permission to describe the cluster. */

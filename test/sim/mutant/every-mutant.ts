@@ -30,7 +30,7 @@ export const everyMutant: readonly Mutant[] = [
   ...REPLICATION_MUTANTS,
   ...VOTER_MUTANTS.map((mutant) => ({ ...mutant, favour: withVoterChanges })),
   ...PARKING_MUTANTS.map((mutant) => ({ ...mutant, favour: withParking })),
-  ...FENCING_MUTANTS.map((mutant) => ({ ...mutant, favour: withFencingRules })),
+  ...FENCING_MUTANTS.map((mutant) => ({ favour: withFencingRules, ...mutant })),
   ...METADATA_MUTANTS,
   ...DISK_MUTANTS.map((mutant) => ({ ...mutant, favour: withReplacedDisks })),
   ...OPERATION_MUTANTS.map((mutant) => ({ ...mutant, favour: withOperations })),

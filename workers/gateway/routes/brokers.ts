@@ -25,7 +25,9 @@ export const BROKER = `${BROKERS}/{broker_id}`;
 const brokerQuery = {
   ...consistencyQuery,
   include_heartbeat_age: v.optional(
-    booleanText("Include heartbeat_age_ms and metadata_offset. Not with at_offset."),
+    booleanText(
+      "Include heartbeat_age_ms, metadata_offset and can_check_listeners. Not with at_offset.",
+    ),
     "false",
   ),
 };
@@ -43,7 +45,7 @@ async function brokerPresenter({
     );
   }
   // Only the active controller has sessions.
-  const { agesMs, offsets } = await quorumClient.read(
+  const { agesMs, offsets, canCheck } = await quorumClient.read(
     { what: "heartbeats" },
     { kind: "committed" },
   );
@@ -51,6 +53,7 @@ async function brokerPresenter({
     ...brokerJson(links, broker),
     heartbeat_age_ms: agesMs[broker.brokerId] ?? null,
     metadata_offset: offsets[broker.brokerId] ?? null,
+    can_check_listeners: canCheck[broker.brokerId] ?? null,
   });
 }
 

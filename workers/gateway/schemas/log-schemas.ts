@@ -50,6 +50,7 @@ const MetadataItem = v.variant("type", [
       "partition_replicas",
       "heartbeat_age_ms",
       "metadata_offset",
+      "can_check_listeners",
     ]).entries,
   ),
   line("TOPIC", { topic_name: v.string(), topic_id: v.string(), partitions_count: int }),
