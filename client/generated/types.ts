@@ -773,7 +773,14 @@ export interface KafkaReplicaCounts {
      * none.
      */
     readonly disk_problems?:
-      | { readonly failed: number; readonly missing: number; readonly emptied: number }
+      | {
+          /** The replicas in a directory that the broker has reported as offline. */
+          readonly failed: number;
+          /** The replicas in a directory that the broker has not registered. */
+          readonly missing: number;
+          /** The replicas that were created anew, and have not caught up. */
+          readonly emptied: number;
+        }
       | undefined;
   }[];
   /** The partitions whose replicas could be spread more evenly over the racks. */
@@ -868,6 +875,7 @@ export interface KafkaPartition {
     | readonly {
         /** The id of the broker. */
         readonly broker_id: number;
+        /** What has happened to the disk of the replica. */
         readonly problem: "failed" | "missing" | "emptied";
       }[]
     | undefined;
@@ -879,6 +887,7 @@ export interface KafkaPartition {
     | readonly {
         /** The id of the broker. */
         readonly broker_id: number;
+        /** Whether its broker is neither fenced nor shutting down. */
         readonly is_active: boolean;
         /** Whether the controller elects this replica by itself once it is available. */
         readonly is_awaited: boolean;

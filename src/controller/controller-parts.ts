@@ -145,17 +145,13 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   watchProperties(parts);
   serveIdentity(parts);
   const storageWatch = new StorageWatch(parts, options.damage, nowMs);
+  const monitor = () => leadership.active?.brokers;
   return {
     ...parts,
     reads: new ApiReads(parts),
     storageWatch,
     recordWatch: new RecordWatch(parts),
-    brokerWatch: new BrokerWatch({
-      guard,
-      replica,
-      faults,
-      monitor: () => leadership.active?.brokers,
-    }),
+    brokerWatch: new BrokerWatch({ guard, replica, faults, monitor }),
     ownMembership: following ?? new OwnMembership(parts),
   };
 }

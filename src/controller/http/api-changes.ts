@@ -65,8 +65,9 @@ class WriteRequest extends KafkaApiRequest {
       responder: { awaitsBrokers: api.forwardable, ...responder },
     });
     this.#write = write;
-    if (name === "brokerHeartbeat")
-      this.heartbeat = normalized(api.request, write.body) as Heartbeat;
+    // The gateway sends no key with a heartbeat. A relayed call that has one appends a record, so it must take its turn.
+    const isHeartbeat = name === "brokerHeartbeat" && write.idempotency === undefined;
+    this.heartbeat = isHeartbeat ? (normalized(api.request, write.body) as Heartbeat) : undefined;
   }
 
   override load(caller: Caller): Steps<void> | undefined {

@@ -75,7 +75,22 @@ export const RESTART_SCHEMAS = {
           ),
           disk_problems: v.optional(
             v.pipe(
-              v.strictObject({ failed: count, missing: count, emptied: count }),
+              v.strictObject({
+                failed: v.pipe(
+                  count,
+                  v.description(
+                    "The replicas in a directory that the broker has reported as offline.",
+                  ),
+                ),
+                missing: v.pipe(
+                  count,
+                  v.description("The replicas in a directory that the broker has not registered."),
+                ),
+                emptied: v.pipe(
+                  count,
+                  v.description("The replicas that were created anew, and have not caught up."),
+                ),
+              }),
               v.description(
                 "The numbers of replicas with each of the disk_problems of a partition. Absent if there are none.",
               ),

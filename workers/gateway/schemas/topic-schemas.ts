@@ -28,7 +28,10 @@ const KafkaTopic = item("KafkaTopic", {
 });
 const Candidate = v.strictObject({
   broker_id: int,
-  is_active: v.boolean(),
+  is_active: v.pipe(
+    v.boolean(),
+    v.description("Whether its broker is neither fenced nor shutting down."),
+  ),
   is_awaited: v.pipe(
     v.boolean(),
     v.description("Whether the controller elects this replica by itself once it is available."),
@@ -64,7 +67,15 @@ const KafkaPartition = item("KafkaPartition", {
   removing_replicas: ids,
   disk_problems: v.optional(
     v.pipe(
-      v.array(v.strictObject({ broker_id: int, problem: v.picklist(DISK_PROBLEMS) })),
+      v.array(
+        v.strictObject({
+          broker_id: int,
+          problem: v.pipe(
+            v.picklist(DISK_PROBLEMS),
+            v.description("What has happened to the disk of the replica."),
+          ),
+        }),
+      ),
       v.description(
         "Absent if no replica has one. failed: the broker has reported the directory of the replica as offline. missing: the broker has registered without it. emptied: the broker has then created the replica in another directory, and it has not been in sync since.",
       ),

@@ -121,12 +121,12 @@ describe("during an interrupted change", () => {
     const key = { key: "k", fingerprint: new Uint8Array(32), retentionMs: 1000 };
     const { endOffset } = parts.log;
     const finish = occupy("client");
-    const replies = [send(), send({ ...key, isOnlyAttempt: true }), send(key)];
-    expect(replies.map((reply) => reply()?.kind)).toEqual(["written", "written", undefined]);
+    const replies = [send(), send(key)];
+    expect(replies.map((reply) => reply()?.kind)).toEqual(["written", undefined]);
     expect(parts.log.endOffset).toBe(endOffset);
     finish();
     work(100);
-    expect(replies[2]?.()?.kind).toBe("written");
+    expect(replies[1]?.()?.kind).toBe("written");
   });
 
   it("a heartbeat without permission is refused and renews no session", () => {

@@ -58,7 +58,13 @@ test("the state stays readable where the log is cleaned", () => {
   const { cluster, first } = withTwoSnapshots(NO_RETENTION);
   const before = cluster.image(cluster.active, first.endOffset - 1);
   cluster.run(300);
-  expect(cluster.image(cluster.active, first.endOffset - 1)).toEqual({ ...before, kind: "result" });
+  // Only the log has the time of a batch.
+  const result = { ...(before as { result: object }).result, timestampMs: null };
+  expect(cluster.image(cluster.active, first.endOffset - 1)).toEqual({
+    ...before,
+    kind: "result",
+    result,
+  });
 });
 
 test("a read before the history is refused with the oldest offset", () => {
