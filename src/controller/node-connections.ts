@@ -202,7 +202,7 @@ export class NodeConnections {
       const client = this.#connections.get(connectionId)?.client;
       if (client === undefined || !mayActAsBroker(parts.callers, client)) return;
     }
-    parts.listenerChecks.onReport(parts.metadata.view(), report, nowMs);
+    parts.listenerChecks.onReport(parts.metadata.view(), report, connectionId === undefined, nowMs);
     if (report.state === "closed") parts.leadership.active?.scope.detector.onProof(report.brokerId);
   }
 

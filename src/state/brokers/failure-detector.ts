@@ -211,7 +211,9 @@ export class FailureDetector {
       (this.#sessions.lastHeartbeatMs(other) > sinceMs ||
         this.contacts.hasFetchedSince(other.brokerId, sinceMs));
     const others = unfencedBrokers(view).filter(({ brokerId }) => brokerId !== broker.brokerId);
-    return others.every(isHeard) ? null : "several-brokers";
+    if (!others.every(isHeard)) return "several-brokers";
+    // A firewall or a shared proxy can refuse all brokers for a moment, and one of them is the last to reconnect.
+    return this.#listeners.isStale(broker, nowMs) ? "no-proof" : null;
   }
 
   /** Examines a suspect again later, or leaves the decision to its session. */

@@ -5,7 +5,12 @@
 
 import { SeededMap } from "../../base/seeded-keys.ts";
 import type { BrokerState, Endpoint, MetadataView } from "../model/metadata-view.ts";
-import { type ListenerReport, type ListenerRequest, ROUTINE_MS } from "./listener-history.ts";
+import {
+  type ListenerReport,
+  type ListenerRequest,
+  ROUTINE_MS,
+  SUSPICION_MS,
+} from "./listener-history.ts";
 
 export interface ListenerCheck {
   readonly request: ListenerRequest;
@@ -23,12 +28,16 @@ interface Entry {
   bridgeId: number | null;
   isOpen: boolean;
   closedMs: number;
+  /** When the proof must be repeated. Absent for that of a bridge, which cannot be asked without a connection of the broker. */
+  staleMs?: number | undefined;
   dueMs: number;
   pauseMs: number;
 }
 
 /** Also the first pause after a failed check: a stock broker opens its listeners only after it is unfenced. */
 const SCAN_MS = 500;
+/** Twice the default grace period, so that one check usually suffices. */
+const FRESH_MS = 100;
 const MAX_CHECKS_PER_SCAN = 50;
 const MAX_ADDRESSES = 16;
 const LOOPBACK = /^(|localhost|127\.[\d.]+|0\.0\.0\.0|\[?[0:]+1?\]?)$/i;
@@ -81,12 +90,21 @@ export class ListenerChecks {
   }
 
   /** The report must come from the host, or from a client that may act as a broker. */
-  onReport(view: MetadataView, { brokerId, epoch, state }: ListenerReport, nowMs: number): void {
+  onReport(
+    view: MetadataView,
+    { brokerId, epoch, state }: ListenerReport,
+    isFromHost: boolean,
+    nowMs: number,
+  ): void {
     const broker = view.broker(brokerId);
     if (broker?.epoch !== epoch) return;
     const entry = this.#entryOf(broker);
-    if (state === "closed") entry.closedMs = nowMs;
-    if (state === "open") entry.dueMs = nowMs + ROUTINE_MS;
+    if (state === "closed") {
+      entry.closedMs = nowMs;
+      entry.staleMs = isFromHost ? nowMs + FRESH_MS : undefined;
+      // After a failed routine check, the proof could not be repeated.
+      entry.dueMs = nowMs + SUSPICION_MS;
+    } else if (state === "open") entry.dueMs = nowMs + ROUTINE_MS;
     else if (entry.isOpen) Object.assign(entry, { dueMs: nowMs + SCAN_MS, pauseMs: SCAN_MS });
     entry.isOpen = state === "open";
   }
@@ -99,6 +117,11 @@ export class ListenerChecks {
   /** The time of the last proof that the process has ended; -Infinity without one. */
   closedMs(broker: BrokerState): number {
     return this.#entryOf(broker).closedMs;
+  }
+
+  /** True if the host has made the last proof so long ago that the listeners may accept connections again. */
+  isStale(broker: BrokerState, nowMs: number): boolean {
+    return nowMs > (this.#entryOf(broker).staleMs ?? nowMs);
   }
 
   /** False for a loopback address that may be meant for another machine. */

@@ -19,6 +19,7 @@ const OWN_PORTS = [PORTS.clients, PORTS.replication];
 const PROOF_EPISODES = [
   rejectFromStart,
   rejectLater,
+  rejectBriefly,
   refuseOneListener,
   refuseOneAndDropOne,
   restartSidecarTwice,
@@ -72,6 +73,21 @@ function rejectLater(world: World, broker: Broker): void {
   for (const port of Object.values(PORTS)) broker.intercepted.set(port, "refused");
   pass(world, ROUTINE_MS + EARLY_MS);
   restartProxy(world, broker);
+  endInterception(world, broker);
+}
+
+/** The listeners refuse for a moment while another broker is silent. That one returns first. */
+function rejectBriefly(world: World, broker: Broker): void {
+  otherThan(world, broker).silence(2 * PROXY_DOWN_MS);
+  pass(world, PROXY_DOWN_MS);
+  for (const port of Object.values(PORTS)) broker.intercepted.set(port, "refused");
+  broker.silence(PROXY_DOWN_MS + EARLY_MS);
+  broker.closeConnections();
+  pass(world, PROXY_DOWN_MS / 2);
+  broker.intercepted.clear();
+  pass(world, EARLY_MS);
+  if (isGone(world, broker))
+    world.stop("live-broker-stays", `broker ${broker.id} counts as gone although it listens again`);
   endInterception(world, broker);
 }
 

@@ -36,6 +36,19 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
+    name: "stale-proof-counts",
+    favour: inEpisode("rejectBriefly"),
+    detectedBy: "live-broker-stays",
+    description: "a proof counts although the listeners accept connections again",
+    patches: [
+      {
+        file: "src/state/brokers/failure-detector.ts",
+        find: "this.#listeners.isStale(broker, nowMs)",
+        replace: "false",
+      },
+    ],
+  },
+  {
     name: "first-refusal-is-proof",
     favour: inEpisode("rejectFromStart"),
     detectedBy: "heartbeats-keep-sessions",

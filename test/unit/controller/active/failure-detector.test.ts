@@ -173,6 +173,34 @@ describe("closed connections", () => {
     expect(brokers.verdicts).toEqual([]);
   });
 
+  test.each([
+    ["accepts again", "accepted", []],
+    ["still refuses", "refused", ["101 connections-closed"]],
+  ] as const)(
+    "after a firewall has rejected all brokers, the last one to return is checked again, and its listener %s",
+    (_, outcome, verdicts) => {
+      const brokers = new WatchedBrokers();
+      for (const id of BROKER_IDS) brokers.crash(id);
+      brokers.pass(1000);
+      brokers.listeners.clear();
+      brokers.listeners.set(101, outcome);
+      for (const id of [102, 103]) brokers.connect(id);
+      brokers.pass(200);
+      expect(brokers.verdicts).toEqual(verdicts);
+    },
+  );
+
+  test("a broker whose listener accepts again within the grace period stays, although it has not reconnected", () => {
+    const brokers = new WatchedBrokers({
+      properties: { "quorate.broker.disconnect.grace.ms": "3000" },
+    });
+    brokers.crash(101);
+    brokers.pass(2000);
+    brokers.listeners.clear();
+    brokers.pass(2000);
+    expect(brokers.verdicts).toEqual([]);
+  });
+
   test("a broker that has survived an early fencing keeps its session at its next disconnection", () => {
     const brokers = new WatchedBrokers();
     brokers.crash(101);
