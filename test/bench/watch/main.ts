@@ -103,11 +103,13 @@ class Broker extends Connection {
       await text(await this.send("/brokers", { broker_id, listeners })),
     );
     await this.#heartbeat(broker_id, broker_epoch);
-    const timer = setInterval(
-      () => this.#heartbeat(broker_id, broker_epoch),
-      HEARTBEAT_INTERVAL_MS,
-    );
-    timer.unref();
+    void this.#keepAlive(broker_id, broker_epoch);
+  }
+
+  /** One heartbeat at a time, as a real broker sends them. Otherwise an overloaded machine never recovers. */
+  async #keepAlive(id: number, brokerEpoch: number): Promise<void> {
+    for (await waitMs(HEARTBEAT_INTERVAL_MS); !isOver; await waitMs(HEARTBEAT_INTERVAL_MS))
+      await this.#heartbeat(id, brokerEpoch);
   }
 
   /** Resolves when the broker has its image. */
@@ -169,7 +171,13 @@ const administrator = new Connection(0);
 async function forEachBroker(run: (broker: Broker, id: number) => Promise<void>): Promise<void> {
   const waiting = brokers.entries();
   const runNext = async () => {
-    for (const [index, broker] of waiting) await run(broker, FIRST_BROKER_ID + index);
+    for (const [index, broker] of waiting) {
+      await run(broker, FIRST_BROKER_ID + index);
+      if (index % 200 === 199)
+        console.log(
+          `${(performance.now() / 1000).toFixed(0)} s: broker ${index + 1}, ${failures.size} kinds of failures`,
+        );
+    }
   };
   await Promise.all(Array.from({ length: STARTING }, runNext));
 }
