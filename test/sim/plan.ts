@@ -110,6 +110,8 @@ export interface Plan {
   readonly fencingEpisode?: string;
   /** A broker that is wiped, and some that shut down, return with new log directories, and assign their replicas to them. */
   readonly replacesDisks?: boolean;
+  /** With `replacesDisks`: brokers also get their former disks back, and register new ones without a restart. */
+  readonly swapsDisks?: boolean;
   readonly rates: Rates;
   readonly speeds: Speeds;
   /** By controller: initial clock skew. */

@@ -31,6 +31,7 @@ export class Broker {
   #link: KafkaLink | null = null;
   #incarnationId = "";
   logDirs: readonly string[];
+  #formerLogDirs: readonly string[] | null = null;
   /** -1 while it is not registered. */
   epoch = -1n;
   #previousEpoch = -1n;
@@ -190,6 +191,12 @@ export class Broker {
   }
 
   #heartbeat(incarnation: number): void {
+    const maySwap = this.#world.plan.swapsDisks && !this.#world.isHealed && !this.isFenced;
+    if (maySwap && this.#shutDownForMs === null && this.prng.below(8) === 0) {
+      this.#replaceDisks();
+      this.#register(incarnation);
+      return;
+    }
     const body: RequestInit<"brokerHeartbeat"> = {
       brokerId: this.id,
       brokerEpoch: this.epoch,
@@ -224,7 +231,9 @@ export class Broker {
   }
 
   #replaceDisks(): void {
-    this.logDirs = this.logDirs.map(() => randomUuid(this.prng));
+    const former = this.#world.plan.swapsDisks ? this.#formerLogDirs : null;
+    this.#formerLogDirs = former === null ? this.logDirs : null;
+    this.logDirs = former ?? this.logDirs.map(() => randomUuid(this.prng));
   }
 
   #end(): void {

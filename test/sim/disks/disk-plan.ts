@@ -11,7 +11,11 @@ export const DISK_SEEDS = 1_000_000;
 const DISK_PLAN_STREAM = 26;
 
 export function diskPlanOf(seed: number): Plan {
-  return withReplacedDisks(drawPlanWithoutDamage(seed));
+  return (seed % 2 === 0 ? withReplacedDisks : withSwappedDisks)(drawPlanWithoutDamage(seed));
+}
+
+export function withSwappedDisks(plan: Plan): Plan {
+  return { ...withReplacedDisks(plan), swapsDisks: true };
 }
 
 /**

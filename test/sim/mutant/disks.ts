@@ -1,5 +1,6 @@
 /** Planted bugs in the elections after the loss of a disk. */
 
+import { withSwappedDisks } from "../disks/disk-plan.ts";
 import type { Mutant } from "./mutant.ts";
 
 const ELECTION = "src/state/partitions/leader-election.ts";
@@ -19,6 +20,37 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     description: "any active survivor replaces an emptied replica",
     patches: [
       { file: ELECTION, find: "best.find(isAcceptable)", replace: "replicas.find(isAcceptable)" },
+    ],
+  },
+  {
+    name: "eligible-survivor-not-awaited",
+    detectedBy: "partition-changes",
+    description: "an emptied replica is elected while a survivor in the ISR or the ELR is away",
+    patches: [
+      {
+        file: ELECTION,
+        find: " || eligibleReplicas(election).some(isSurvivor)) return other;",
+        replace: ") return other; if (eligibleReplicas(election).some(isSurvivor)) return elected;",
+      },
+    ],
+  },
+  {
+    name: "returned-disk-stays-emptied",
+    favour: withSwappedDisks,
+    description: "a replica is no survivor although its broker has its former disk again",
+    patches: [{ file: HISTORY, find: "to === dataDirectory || ", replace: "" }],
+  },
+  {
+    name: "emptied-replica-stays-in-sync",
+    detectedBy: "partition-changes",
+    favour: withSwappedDisks,
+    description: "a broker that registers a new disk without a restart stays in its ISRs",
+    patches: [
+      {
+        file: "src/state/partitions/decide-assign-replicas-to-dirs.ts",
+        find: "const removal = leavesIsr && {",
+        replace: "const removal = false && {",
+      },
     ],
   },
   {

@@ -32,7 +32,7 @@ export const everyMutant: readonly Mutant[] = [
   ...PARKING_MUTANTS.map((mutant) => ({ ...mutant, favour: withParking })),
   ...FENCING_MUTANTS.map((mutant) => ({ favour: withFencingRules, ...mutant })),
   ...METADATA_MUTANTS,
-  ...DISK_MUTANTS.map((mutant) => ({ ...mutant, favour: withReplacedDisks })),
+  ...DISK_MUTANTS.map((mutant) => ({ favour: withReplacedDisks, ...mutant })),
   ...OPERATION_MUTANTS.map((mutant) => ({ ...mutant, favour: withOperations })),
   ...IDEMPOTENCY_MUTANTS.map((mutant) => ({ ...mutant, needsIdempotencyKeys: true })),
   ...WRITE_BEHIND_MUTANTS.map((mutant) => ({ ...mutant, needsWriteBehind: true })),

@@ -47,6 +47,8 @@ const NO_CHANGE = -2;
 export class ReplicaDisks {
   /** True once a broker has registered with none of its earlier directories. */
   hasReplacedDisk = false;
+  /** The changes that have emptied a replica, and left it in an ISR with other members. */
+  readonly keptInSync = new WeakSet<Change>();
   readonly #partitions = new Map<string, Partition>();
   readonly #brokers = new Map<number, { online: readonly string[]; all: readonly string[] }>();
   readonly #topicIds = new Map<string, string>();
@@ -93,8 +95,11 @@ export class ReplicaDisks {
     partition.replicas = ids.map((id, i) => {
       const directory = data.directories?.[i];
       const replica = partition.replicas.find((one) => one.id === id) ?? newReplica(id, directory);
-      if (directory !== undefined && directory !== replica.assigned)
-        this.#assign(replica, directory);
+      if (directory === undefined || directory === replica.assigned) return replica;
+      this.#assign(replica, directory);
+      const isr = data.isr ?? partition.isr;
+      if (isEmptied(replica) && this.#has(replica, "online") && isr.includes(id) && isr.length > 1)
+        this.keptInSync.add(data);
       return replica;
     });
     partition.adding = [...partition.adding, ...(data.addingReplicas ?? [])];

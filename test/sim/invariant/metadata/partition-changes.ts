@@ -175,6 +175,8 @@ export class PartitionChanges implements Invariant {
     };
     this.#checkShape(key, at, after);
     this.#checkElr(key, at, before, after);
+    if (this.#disks.keptInSync.has(data))
+      this.#fail(key, at, "keeps an emptied replica in the ISR");
     const isUnclean = this.#allowsUnclean(data.topicId, data.partitionId, at);
     const replacesEmptied = election !== undefined && this.#checkSurvivors(key, at, election);
     const isOver = isReassigning(before) && !isReassigning(after);
