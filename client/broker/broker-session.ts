@@ -3,7 +3,7 @@
 import type { BrokersArea } from "../areas/brokers.ts";
 import type { ClusterArea } from "../areas/cluster.ts";
 import type { LogArea } from "../areas/log.ts";
-import { type CacheChange, MetadataCache } from "../cache/metadata-cache.ts";
+import { type CacheChange, isDenial, MetadataCache } from "../cache/metadata-cache.ts";
 import type { KafkaBrokerHeartbeat, RegisterBrokerRequest } from "../generated/types.ts";
 import { sleep } from "../http/backoff.ts";
 import { QuorateError } from "../http/quorate-error.ts";
@@ -314,5 +314,5 @@ function isTemporary(error: unknown): boolean {
 /** An error that is not from a request comes from a listener of the program. */
 function isFinal(error: unknown): boolean {
   if (!(error instanceof QuorateError)) return true;
-  return error.errorCode === STALE_BROKER_EPOCH || error.status === 401 || error.status === 403;
+  return error.errorCode === STALE_BROKER_EPOCH || isDenial(error);
 }
