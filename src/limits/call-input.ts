@@ -6,7 +6,7 @@
 import * as v from "valibot";
 
 /** The longest string of the Kafka protocol. */
-const MAX_TEXT_BYTES = 32_767;
+export const MAX_TEXT_BYTES = 32_767;
 /** The largest page of any route. */
 export const MAX_CALL_ITEMS = 10_000;
 

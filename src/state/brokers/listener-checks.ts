@@ -81,8 +81,8 @@ export class ListenerChecks {
     { bridgeId, isSuspected }: { bridgeId: number | null; isSuspected: boolean },
   ): void {
     if (bridgeId === null && this.host === null) return;
-    const addresses = endpoints
-      .slice(0, MAX_ADDRESSES)
+    // A proof must cover every listener, so a broker with too many gets no check.
+    const addresses = (endpoints.length > MAX_ADDRESSES ? [] : endpoints)
       // A bridge serves only its own machine, so it has the same loopback addresses as its broker.
       .filter((endpoint) => bridgeId !== null || this.#namesBroker(view, endpoint))
       .map(({ host, port }) => ({ host, port }));

@@ -36,7 +36,7 @@ export const brokerEpoch = v.pipe(
 
 export const STALE_EPOCH = {
   40903:
-    "The broker is not registered with this broker_epoch. Register it again, unless another process has taken its id.",
+    "The broker is not registered with this broker_epoch: another process has taken its id, or it was unregistered. The process must stop leading, and exit.",
 };
 
 /** The registration of a broker; null without one. Throws 403 unless the caller has the permission of brokers. */

@@ -5,12 +5,10 @@ import { duplicateJsonKey, parseClientJson } from "../../../src/base/client-json
 import { SeededSet } from "../../../src/base/seeded-keys.ts";
 import { isUuid, uuidFromBytes } from "../../../src/base/uuid.ts";
 import { SIZE } from "../../../src/limits/limits.ts";
+import { MAX_TEXT_BYTES } from "../../../src/limits/call-input.ts";
 import { badRequest, HttpError } from "../http/kafka-error.ts";
 
 const INT32_MAX = 2 ** 31 - 1;
-
-/** The maximum length of a string in Kafka messages. */
-const MAX_TEXT_BYTES = 32_767;
 
 /** Text of any characters that fits into a Kafka message. */
 export function freeText(maxLength: number): v.GenericSchema<string> {

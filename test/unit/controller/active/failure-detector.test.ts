@@ -46,6 +46,19 @@ describe("checks of listeners", () => {
     expect(canCheck(brokers)).toEqual({ 101: true, 102: false, 103: true });
   });
 
+  test("a broker with more listeners than a check covers is not checked", () => {
+    const brokers = new WatchedBrokers();
+    brokers.listenerCounts.set(101, 16).set(102, 17);
+    for (const id of [101, 102]) brokers.running.delete(id);
+    brokers.pass(11_000);
+    for (const id of [101, 102]) {
+      expect(brokers.register(id)).toBe(0);
+      brokers.connect(id);
+    }
+    brokers.pass(3000);
+    expect(canCheck(brokers)).toEqual({ 101: true, 102: false, 103: true });
+  });
+
   test.each([
     ["the only broker with it", "127.0.0.1", {}, [101], true],
     ["two brokers", "127.0.0.1", {}, [101, 102], false],

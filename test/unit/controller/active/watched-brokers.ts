@@ -28,6 +28,8 @@ export class WatchedBrokers {
   readonly checks: ListenerCheck[] = [];
   /** By broker id, the advertised host of its next registration. */
   readonly hosts = new Map<number, string>();
+  /** By broker id, the number of listeners in its next registration; by default one. */
+  readonly listenerCounts = new Map<number, number>();
   readonly #histories = new Map<string, ListenerHistory>();
   readonly #source: ConnectionSource;
   readonly #epochs = new Map<number, bigint>();
@@ -116,7 +118,11 @@ export class WatchedBrokers {
     const { errorCode, brokerEpoch } = this.admin.call("brokerRegistration", {
       ...request,
       features,
-      listeners: [{ name: "PLAINTEXT", host: this.hosts.get(id) ?? `broker-${id}`, port: 9092 }],
+      listeners: Array.from({ length: this.listenerCounts.get(id) ?? 1 }, (_, index) => ({
+        name: index === 0 ? "PLAINTEXT" : `LISTENER_${index}`,
+        host: this.hosts.get(id) ?? `broker-${id}`,
+        port: 9092 + index,
+      })),
     });
     if (errorCode === 0) this.#epochs.set(id, brokerEpoch);
     return errorCode;
