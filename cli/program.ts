@@ -18,6 +18,7 @@ import { addBrokerCommands } from "./metadata/broker-commands.ts";
 import { addConfigCommands } from "./metadata/config-commands.ts";
 import { addElectionCommands } from "./metadata/election-commands.ts";
 import { addFeatureCommands } from "./metadata/feature-commands.ts";
+import { addPolicyCommands } from "./metadata/policy-commands.ts";
 import { addTopicCommands } from "./metadata/topic-commands.ts";
 import { addReassignmentCommands } from "./operations/reassignment-commands.ts";
 import { addSnapshotCommands } from "./quorum/snapshot.ts";
@@ -51,6 +52,7 @@ export function createProgram(): Command {
   addInspectionCommands(program);
   addTopicCommands(program);
   addConfigCommands(program);
+  addPolicyCommands(program);
   addBrokerCommands(program);
   addReassignmentCommands(program);
   addElectionCommands(program);

@@ -11,6 +11,7 @@ import { faultSentence, faultsOfMembers, faultsOfMetrics } from "../../client/se
 import { withholdSentences } from "../../client/sentences/withheld-votes.ts";
 import { explain } from "../../host/output/explain.ts";
 import { readBackupHeader } from "../../host/restore/sources/backup-file.ts";
+import { INTERNAL_TOPICS } from "../../src/state/model/topic-name.ts";
 import { metricByController } from "../command/controllers.ts";
 import { commitProblem, lagProblems, unlessUnavailable } from "../inspection/quorum-health.ts";
 import {
@@ -61,6 +62,7 @@ export async function collectFacts(gateway: Gateway, sources: Sources): Promise<
       quorum.stall === null
         ? await readPartitions(client).catch(missingOf)
         : new Missing("The partitions cannot be checked, because there is no active controller."),
+    unprotectedTopics: quorum.stall === null ? await readUnprotectedTopics(client) : null,
     certificates: {
       found: certificates.flatMap(({ found }) => found),
       controllerIds: certificates.flatMap(({ controllerIds }) => controllerIds),
@@ -119,6 +121,19 @@ async function readPartitions(client: QuorateClient): Promise<PartitionFacts> {
   const read = await client.brokers.countReplicas().then(({ value }) => value, missingOf);
   if (read instanceof Missing) return { counts, brokers, rackViolations: read };
   return { counts, brokers, rackViolations: read.rack_violations, replicaCounts: read.brokers };
+}
+
+async function readUnprotectedTopics(client: QuorateClient): Promise<string[] | null> {
+  const names: string[] = [];
+  for (const name of INTERNAL_TOPICS) {
+    try {
+      if (!(await client.topics.getProtection(name)).value.is_protected) names.push(name);
+    } catch (error) {
+      if (!(error instanceof QuorateError)) throw error;
+      if (error.status !== 404) return null;
+    }
+  }
+  return names;
 }
 
 /** Rethrows any other error than that of a request. */

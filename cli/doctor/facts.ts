@@ -83,6 +83,8 @@ export interface Facts {
   /** Null without `--backup`. */
   readonly backupFiles: BackupFiles | Missing | null;
   readonly maxBackupAgeMs: number;
+  /** The existing internal topics without deletion protection. Null if they cannot be read. */
+  readonly unprotectedTopics: readonly string[] | null;
 }
 
 /** The input of the checks that need the measurements. */

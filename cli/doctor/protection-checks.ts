@@ -1,8 +1,8 @@
-// Checks what protects a cluster: certificates, backups and access control.
+// Checks what protects a cluster: certificates, backups, access control and policies.
 
 import { capitalized, duration } from "../../client/sentences/words.ts";
 import { AUTHENTICATION_REQUIRED, isLoopbackName } from "../../workers/gateway/auth/access.ts";
-import { type Certificate, type MeasuredFacts, Missing } from "./facts.ts";
+import { type Certificate, type Facts, type MeasuredFacts, Missing } from "./facts.ts";
 import {
   controllersText,
   critical,
@@ -93,6 +93,16 @@ function backupAge(
     observed: `the newest in ${place} is ${duration(ageOf(newestMs))} old${complete}`,
     findings: ageOf(completeMs) > maxBackupAgeMs ? [overdue] : [],
   };
+}
+
+/** Only a suggestion: a cluster without policies is as safe as one with Apache's controllers. */
+export function checkProtection({ unprotectedTopics: names }: Facts): Outcome {
+  if (names === null) return notApplicable("the internal topics cannot be described");
+  const observed =
+    names.length === 0
+      ? "no internal topic can be deleted"
+      : `${names.join(", ")} can be deleted; consider \`quorate policy set internal --prefix __ --deletion-protection\``;
+  return { observed, findings: [] };
 }
 
 export function checkAccess(facts: MeasuredFacts): Outcome {

@@ -9,7 +9,12 @@ import {
 import { type Diagnostics, type Facts, type MeasuredFacts, Missing } from "./facts.ts";
 import { type Finding, notChecked, type Outcome } from "./outcome.ts";
 import { checkPartitions, checkRacks } from "./partition-checks.ts";
-import { checkAccess, checkBackup, checkCertificates } from "./protection-checks.ts";
+import {
+  checkAccess,
+  checkBackup,
+  checkCertificates,
+  checkProtection,
+} from "./protection-checks.ts";
 import { checkClocks, checkFlush, checkRoundTrips } from "./timing-checks.ts";
 
 const CHECKS = {
@@ -22,6 +27,7 @@ const CHECKS = {
   certificates: measured(checkCertificates),
   backup: measured(checkBackup),
   access: measured(checkAccess),
+  protection: checkProtection,
   listeners: checkListeners,
   partitions: checkPartitions,
   racks: checkRacks,

@@ -7,6 +7,7 @@ export const TASKS: Readonly<Record<string, readonly string[]>> = {
     "topic",
     "partition",
     "config",
+    "policy",
     "broker",
     "rebalance",
     "reassignment",
@@ -50,6 +51,8 @@ quorate topic create prices --replication-factor 3 --config cleanup.policy=compa
 quorate topic alter orders --partitions 12
 quorate topic alter orders --replication-factor 3 --execute --wait
 quorate topic delete orders
+quorate topic protect orders
+quorate topic unprotect orders
 quorate partition list --state under-replicated
 quorate partition list --broker 12 --state at-min-isr
 quorate config list --topic orders --all
@@ -57,6 +60,12 @@ quorate config get retention.ms --topic orders
 quorate config set retention.ms=86400000 min.insync.replicas=2 --topic orders
 quorate config set --file keystore.properties --broker 11
 quorate config reset log.retention.ms --broker-defaults
+quorate policy set production --prefix prod. --deletion-protection --replication-factor 3..
+quorate policy set team-a --prefix a. --max-partitions 500 --config retention.ms=..604800000
+quorate policy set names --all-topics --name-prefix prod. --name-prefix a. --action warn
+quorate policy list
+quorate policy delete team-a
+quorate policy check
 quorate broker list
 quorate broker describe 11
 quorate broker decommission 13
@@ -163,6 +172,7 @@ export const OWN_STATUSES: Readonly<Record<string, Readonly<Record<number, strin
   "quorate topic alter": CANCELLED,
   "quorate reassignment apply": CANCELLED,
   "quorate reassignment list": CANCELLED,
+  "quorate policy check": { 2: "a policy is violated" },
   "quorate status": { 2: "a controller needs attention", 3: "changes cannot be committed" },
   "quorate doctor": {
     2: "a check has a warning",

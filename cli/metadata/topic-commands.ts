@@ -1,4 +1,4 @@
-// `quorate topic`: lists, describes, creates, extends and deletes topics.
+// `quorate topic`: lists, describes, creates, extends, protects and deletes topics.
 
 import { type Command, Option } from "commander";
 import type { KafkaPartition, QuorateClient } from "../../client/quorate-client.ts";
@@ -68,6 +68,14 @@ export function addTopicCommands(program: Command): void {
   addClientCommand(topic, "delete <topic>", "delete a topic and its messages")
     .addOption(yesOption())
     .action(run(deleteTopic));
+  addClientCommand(
+    topic,
+    "protect <topic>",
+    "refuse the deletion of a topic, and configs that discard its messages",
+  ).action(run(protectTopic));
+  addClientCommand(topic, "unprotect <topic>", "lift the protection of a topic for an hour").action(
+    run(unprotectTopic),
+  );
   const partition = program.command("partition").description("find partitions that need attention");
   addClientCommand(partition, "list", "list partitions by state, such as offline, or by broker")
     .addOption(new Option("--state <state>", "the state to list").choices(STATES))
@@ -183,6 +191,22 @@ async function alterTopic(
   const { value } = await client.topics.addPartitions(name, change);
   const verb = dryRun ? "would have" : "now has";
   return changeOutput(`Topic ${name} ${verb} ${counted(partitions, "partition")}.`, value);
+}
+
+async function protectTopic(client: QuorateClient, name: string): Promise<Output> {
+  const { value } = await client.topics.protect(name);
+  return changeOutput(`Topic ${name} is protected by ${value.policy_names.join(", ")}.`, value);
+}
+
+async function unprotectTopic(client: QuorateClient, name: string): Promise<Output> {
+  const { value } = await client.topics.unprotect(name);
+  const names = value.policy_names.join(", ");
+  const until = new Date(value.exempt_until_timestamp_ms ?? 0).toISOString();
+  const message =
+    names === ""
+      ? `No policy protects topic ${name}.`
+      : `Topic ${name} can be deleted or shortened until ${until}. Then it is protected again by ${names}.`;
+  return changeOutput(message, value);
 }
 
 async function deleteTopic(client: QuorateClient, name: string, options: ConfirmOptions) {

@@ -18,6 +18,8 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
   audit: auditSentence,
   "authorization-denied": ({ principal, operation, resource, request }) =>
     `${principal} lacks ${operation} on ${resource} for ${request}`,
+  "policy-violated": ({ policy, action, topic, problem, principal }) =>
+    `policy ${policy} ${action === "block" ? "refused" : "warns about"} a change of topic ${topic} by ${principal}: ${problem}`,
   "authentication-failed": ({ host, listener, user, reason }) =>
     `${host} failed to authenticate${user === undefined ? "" : ` as ${user}`} on listener ${listener}: ${reason}`,
   "voter-refused": ({ host, voterId, reason }) =>
@@ -106,6 +108,10 @@ const VERBS: Readonly<Record<string, string>> = {
   CreateAccessToken: "created",
   RotateAccessToken: "rotated",
   RevokeAccessToken: "revoked",
+  SetPolicy: "set",
+  DeletePolicy: "deleted",
+  ProtectTopic: "protected",
+  UnprotectTopic: "lifted the protection of",
   BrokerRegistration: "registered",
   UnregisterBroker: "unregistered",
   IncrementalAlterConfigs: "changed",

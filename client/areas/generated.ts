@@ -1119,6 +1119,86 @@ export class TopicsEndpoints extends Area {
   ): Promise<ApiResponse<null>> {
     return this.calls.call("deleteTopic", { params: { topic_name: topicName } }, options);
   }
+
+  /**
+   * Tell whether a topic is protected.
+   * @returns The protection.
+   */
+  getProtection(
+    topicName: string,
+    options: common.ReadOptions = {},
+  ): Promise<ApiResponse<types.KafkaTopicProtection>> {
+    return this.calls.call("getTopicProtection", { params: { topic_name: topicName } }, options);
+  }
+
+  /**
+   * Protect a topic from deletion, and from configs that discard its messages. Adds the policy
+   * protect-{topic_name}, and ends an exemption of the topic.
+   * @returns The protection.
+   */
+  protect(
+    topicName: string,
+    options: common.CallOptions = {},
+  ): Promise<ApiResponse<types.KafkaTopicProtection>> {
+    return this.calls.call("protectTopic", { params: { topic_name: topicName } }, options);
+  }
+
+  /**
+   * Exempt a topic from deletion protection for an hour. The policies stay, and their bounds
+   * still apply.
+   * @returns The protection.
+   */
+  unprotect(
+    topicName: string,
+    options: common.CallOptions = {},
+  ): Promise<ApiResponse<types.KafkaTopicProtection>> {
+    return this.calls.call("unprotectTopic", { params: { topic_name: topicName } }, options);
+  }
+}
+
+export class PoliciesEndpoints extends Area {
+  /**
+   * List topic policies. In name order.
+   * @returns A page of policies.
+   */
+  list(options: common.ReadOptions & common.PageOptions = {}): Listing<types.KafkaPolicyList> {
+    return this.calls.list("listPolicies", {}, options);
+  }
+
+  /**
+   * Add or replace a topic policy. Every policy that selects a topic applies to it, for all
+   * clients including superusers. Existing topics stay as they are.
+   * @returns The policy.
+   */
+  set(
+    policyName: string,
+    body: types.SetPolicyRequest,
+    options: common.CallOptions = {},
+  ): Promise<ApiResponse<types.KafkaPolicy>> {
+    return this.calls.call("setPolicy", { params: { policy_name: policyName }, body }, options);
+  }
+
+  /** Delete a topic policy. */
+  delete(policyName: string, options: common.CallOptions = {}): Promise<ApiResponse<null>> {
+    return this.calls.call("deletePolicy", { params: { policy_name: policyName } }, options);
+  }
+
+  /**
+   * Find the existing violations of topic policies.
+   * @returns The result.
+   */
+  check(
+    options: common.CallOptions & {
+      /** Check only this policy. */
+      readonly policyName?: string | undefined;
+    } = {},
+  ): Promise<ApiResponse<types.KafkaPolicyCheck>> {
+    return this.calls.call(
+      "checkPolicies",
+      { query: { policy_name: options.policyName } },
+      options,
+    );
+  }
 }
 
 export class ElectionsEndpoints extends Area {
@@ -1549,6 +1629,7 @@ export class GeneratedAreas {
   readonly clientMetricsConfigs: ClientMetricsConfigsEndpoints;
   readonly reassignments: ReassignmentsEndpoints;
   readonly topics: TopicsEndpoints;
+  readonly policies: PoliciesEndpoints;
   readonly elections: ElectionsEndpoints;
   readonly operations: OperationsEndpoints;
   readonly accessTokens: AccessTokensEndpoints;
@@ -1575,6 +1656,7 @@ export class GeneratedAreas {
     this.clientMetricsConfigs = new ClientMetricsConfigsEndpoints(calls);
     this.reassignments = new ReassignmentsEndpoints(calls);
     this.topics = new TopicsEndpoints(calls);
+    this.policies = new PoliciesEndpoints(calls);
     this.elections = new ElectionsEndpoints(calls);
     this.operations = new OperationsEndpoints(calls);
     this.accessTokens = new AccessTokensEndpoints(calls);

@@ -94,6 +94,13 @@ export interface Responses {
   getPartition: types.KafkaPartition;
   listReplicas: types.KafkaReplicaList;
   getReplica: types.KafkaReplica;
+  listPolicies: types.KafkaPolicyList;
+  setPolicy: types.KafkaPolicy;
+  deletePolicy: null;
+  checkPolicies: types.KafkaPolicyCheck;
+  getTopicProtection: types.KafkaTopicProtection;
+  protectTopic: types.KafkaTopicProtection;
+  unprotectTopic: types.KafkaTopicProtection;
   electLeaders: types.KafkaElectionResultList;
   getReassignmentPlan: types.KafkaReassignmentPlan;
   listOperations: types.KafkaOperationList;
@@ -516,6 +523,31 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/topics/{topic_name}/partitions/{partition_id}/replicas/{broker_id}",
     takesOffset: true,
+  },
+  listPolicies: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/policies",
+    takesOffset: true,
+    maxPageSize: 1000,
+  },
+  setPolicy: { method: "PUT", path: "/kafka/v3/clusters/{cluster_id}/policies/{policy_name}" },
+  deletePolicy: {
+    method: "DELETE",
+    path: "/kafka/v3/clusters/{cluster_id}/policies/{policy_name}",
+  },
+  checkPolicies: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/policy-check" },
+  getTopicProtection: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/topics/{topic_name}/protection",
+    takesOffset: true,
+  },
+  protectTopic: {
+    method: "PUT",
+    path: "/kafka/v3/clusters/{cluster_id}/topics/{topic_name}/protection",
+  },
+  unprotectTopic: {
+    method: "DELETE",
+    path: "/kafka/v3/clusters/{cluster_id}/topics/{topic_name}/protection",
   },
   electLeaders: {
     method: "POST",

@@ -259,4 +259,20 @@ export interface LogRecordData {
     readonly state: string;
     readonly holder: string;
   };
+  readonly TOPIC_POLICY_RECORD: {
+    readonly name: string;
+    readonly patternType: string;
+    readonly pattern: string;
+    readonly action: string;
+    readonly deletionProtection: boolean;
+    readonly bounds: readonly {
+      readonly name: string;
+      readonly min: string | null;
+      readonly max: string | null;
+      readonly allowed: readonly string[];
+    }[];
+    readonly namePrefixes: readonly string[];
+  };
+  readonly REMOVE_TOPIC_POLICY_RECORD: { readonly name: string };
+  readonly TOPIC_EXEMPTION_RECORD: { readonly topicId: string; readonly expirationMs: number };
 }

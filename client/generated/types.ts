@@ -787,6 +787,108 @@ export interface KafkaReplicaCounts {
   readonly rack_violations: number;
 }
 
+export interface KafkaPolicy {
+  /** The type of this object. */
+  readonly kind: "KafkaPolicy";
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
+  readonly cluster_id: string;
+  /** The name of the policy. */
+  readonly policy_name: string;
+  /** How pattern selects topics, as in an ACL. */
+  readonly pattern_type: "LITERAL" | "PREFIXED";
+  /** The name or the prefix of the selected topics. The empty prefix selects all. */
+  readonly pattern: string;
+  /** block refuses a violation. warn accepts it. Both log and count it. */
+  readonly action: "block" | "warn";
+  /** Refuse the deletion of a topic, and configs that discard its messages. */
+  readonly deletion_protection: boolean;
+  /** The allowed numbers of partitions of a topic. */
+  readonly partitions?:
+    | {
+        /** The lowest allowed value. */
+        readonly min?: number | undefined;
+        /** The highest allowed value. */
+        readonly max?: number | undefined;
+      }
+    | undefined;
+  /** The allowed numbers of replicas of a partition. */
+  readonly replication_factor?:
+    | {
+        /** The lowest allowed value. */
+        readonly min?: number | undefined;
+        /** The highest allowed value. */
+        readonly max?: number | undefined;
+      }
+    | undefined;
+  /** Bounds on the effective configs of a topic. Each has a range or allowed values. */
+  readonly configs: readonly {
+    /** The name of the config. */
+    readonly name: string;
+    /** The lowest allowed value. */
+    readonly min?: string | undefined;
+    /** The highest allowed value. */
+    readonly max?: string | undefined;
+    /** The allowed values. */
+    readonly allowed: readonly string[];
+  }[];
+  /** The limit on the number of selected topics. */
+  readonly max_topics?: number | undefined;
+  /** The limit on the partitions of all selected topics together. */
+  readonly max_partitions?: number | undefined;
+  /** The name of a new topic must begin with one of these, if there are any. */
+  readonly name_prefixes: readonly string[];
+}
+
+export interface KafkaPolicyList {
+  /** The type of this object. */
+  readonly kind: "KafkaPolicyList";
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
+  readonly data: readonly KafkaPolicy[];
+}
+
+export interface KafkaPolicyCheck {
+  /** The type of this object. */
+  readonly kind: "KafkaPolicyCheck";
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
+  readonly cluster_id: string;
+  /** The number of all violations. */
+  readonly violation_count: number;
+  /** The first 1000: those of totals, then by topic. */
+  readonly violations: readonly {
+    /** The name of the policy. */
+    readonly policy_name: string;
+    /** block refuses a violation. warn accepts it. Both log and count it. */
+    readonly action: "block" | "warn";
+    /** Null for a total. */
+    readonly topic_name: string | null;
+    /** Names the value and the bound. */
+    readonly problem: string;
+  }[];
+}
+
+export interface KafkaTopicProtection {
+  /** The type of this object. */
+  readonly kind: "KafkaTopicProtection";
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
+  readonly cluster_id: string;
+  /** The name of the topic. */
+  readonly topic_name: string;
+  /** Whether a deletion would be refused now. */
+  readonly is_protected: boolean;
+  /** The blocking policies with deletion protection that select the topic. */
+  readonly policy_names: readonly string[];
+  /** When the exemption of the topic ends; null without one. */
+  readonly exempt_until_timestamp_ms: number | null;
+}
+
 export interface KafkaTopic {
   /** The type of this object. */
   readonly kind: "KafkaTopic";
@@ -2850,6 +2952,59 @@ export interface UpdateTopicPartitionsRequest {
   readonly partitions_count: number;
   /** Check the request, and change nothing. Default: false. */
   readonly validate_only?: boolean | undefined;
+}
+
+/**
+ * The request body of setPolicy ("Add or replace a topic policy"). Every policy that selects
+ * a topic applies to it, for all clients including superusers. Existing topics stay as they
+ * are.
+ */
+export interface SetPolicyRequest {
+  /** How pattern selects topics, as in an ACL. */
+  readonly pattern_type: "LITERAL" | "PREFIXED";
+  /** The name or the prefix of the selected topics. The empty prefix selects all. */
+  readonly pattern: string;
+  /** block refuses a violation. warn accepts it. Both log and count it. Default: "block". */
+  readonly action?: "block" | "warn" | undefined;
+  /** Refuse the deletion of a topic, and configs that discard its messages. Default: false. */
+  readonly deletion_protection?: boolean | undefined;
+  /** The allowed numbers of partitions of a topic. */
+  readonly partitions?:
+    | {
+        /** The lowest allowed value. */
+        readonly min?: number | undefined;
+        /** The highest allowed value. */
+        readonly max?: number | undefined;
+      }
+    | undefined;
+  /** The allowed numbers of replicas of a partition. */
+  readonly replication_factor?:
+    | {
+        /** The lowest allowed value. */
+        readonly min?: number | undefined;
+        /** The highest allowed value. */
+        readonly max?: number | undefined;
+      }
+    | undefined;
+  /** Bounds on the effective configs of a topic. Each has a range or allowed values. */
+  readonly configs?:
+    | readonly {
+        /** The name of the config. */
+        readonly name: string;
+        /** The lowest allowed value. */
+        readonly min?: string | undefined;
+        /** The highest allowed value. */
+        readonly max?: string | undefined;
+        /** The allowed values. */
+        readonly allowed?: readonly string[] | undefined;
+      }[]
+    | undefined;
+  /** The limit on the number of selected topics. */
+  readonly max_topics?: number | undefined;
+  /** The limit on the partitions of all selected topics together. */
+  readonly max_partitions?: number | undefined;
+  /** The name of a new topic must begin with one of these, if there are any. */
+  readonly name_prefixes?: readonly string[] | undefined;
 }
 
 /**

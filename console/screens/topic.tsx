@@ -21,6 +21,10 @@ export function TopicScreen({ name }: { name: string }) {
       ({ source }) => source === "DYNAMIC_TOPIC_CONFIG",
     ),
   );
+  const protection = useQuery(
+    [],
+    async (read) => (await api().topics.getProtection(name, read)).value,
+  ).value;
   const history = useHistory((options) => api().history.ofTopic(name, options));
   const count = topic?.partitions_count ?? 0;
   return (
@@ -33,6 +37,7 @@ export function TopicScreen({ name }: { name: string }) {
               {counted(count, "partition")}, replication factor{" "}
               {factorText(topic.replication_factors)}, id&nbsp;
               <code>{topic.topic_id}</code>
+              {protection?.is_protected && ", protected from deletion"}
             </>
           ) : (
             "Topic"

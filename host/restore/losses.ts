@@ -37,7 +37,7 @@ export function assessLosses(
   if (selected.kind === "kafka" && selected.snapshot !== null) {
     const offset = selected.snapshot.id.endOffset;
     lines.push(
-      `Lost: access tokens from before offset ${offset}, which a broker's snapshot omits.`,
+      `Lost: access tokens and topic policies from before offset ${offset}, which a broker's snapshot omits.`,
     );
   }
   const risk = (name: Risk["name"], isBroker: boolean, consequence: string): Risk[] => {

@@ -1,7 +1,9 @@
 // Describes the source of a restore, an import or an export.
 
+import { complete } from "../../src/base/steps.ts";
 import { levelName } from "../../src/state/features/metadata-version.ts";
 import type { MetadataView } from "../../src/state/model/metadata-view.ts";
+import { readingPolicies } from "../../src/state/policies/policy-set.ts";
 import { tableLines } from "../output/table.ts";
 import { configNotes, invalidConfigs } from "./config-notes.ts";
 import { operationNotes } from "./operation-notes.ts";
@@ -25,6 +27,12 @@ export function describeSource(
   if (id.endOffset > selected.end.endOffset) notes.add("An open metadata transaction is aborted.");
   if (view.delegationTokenCount() > 0) {
     notes.add("Delegation tokens need the delegation.token.secret.key of the former controllers.");
+  }
+  const { length: policyCount } = complete(readingPolicies(view)).policies;
+  if (policyCount > 0) {
+    notes.add(
+      `The copy has topic policies (${policyCount}). Quorate's controllers keep them. Apache's controllers ignore them, also their deletion protection.`,
+    );
   }
   return [
     ...tableLines(["COPY", "NODE", "END OFFSET", "LAST EPOCH", "HIGHEST EPOCH", "PATH"], rows),

@@ -13,6 +13,7 @@ import { tokenCalls } from "./http/change-token.ts";
 import { copyCalls } from "./http/copy-call.ts";
 import { memberCalls } from "./http/member-state.ts";
 import { operationCalls } from "./http/operation-call.ts";
+import { policyCalls } from "./http/policy-call.ts";
 import { readCalls } from "./http/read-calls.ts";
 import { snapshotCalls } from "./http/snapshot-calls.ts";
 import { transferCalls } from "./http/transfer-call.ts";
@@ -30,6 +31,7 @@ const CALLS = {
   ...tokenCalls,
   ...operationCalls,
   ...brokerCalls,
+  ...policyCalls,
   ...transferCalls,
 } satisfies Record<
   string,

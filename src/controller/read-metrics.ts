@@ -147,6 +147,7 @@ function readRuntime({ parts, metrics, connections }: MetricsSource, nowMs: numb
     newActiveControllers: metrics.newActiveControllers,
     leaderChanges: Object.fromEntries(parts?.replica.leaderChangeCounts ?? []),
     fencings: Object.fromEntries(metrics.fencings),
+    policyViolations: { ...metrics.policyViolations },
     uncleanElections: parts?.metadata.log.counter.elections.uncleanElections ?? 0,
     electionsFromElr: parts?.metadata.log.counter.elections.electionsFromElr ?? 0,
     appendedRecords: metrics.appendedRecords,

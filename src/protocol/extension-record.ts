@@ -11,6 +11,11 @@ import { decodeFrom, encodeInto } from "./codec.ts";
 import { brokerMaintenanceRecord } from "./records/brokers.ts";
 import { forgetAnswersRecord, rememberedAnswerRecord } from "./records/idempotency.ts";
 import { operationRecord, operationTargetsRecord } from "./records/operations.ts";
+import {
+  removeTopicPolicyRecord,
+  topicExemptionRecord,
+  topicPolicyRecord,
+} from "./records/policies.ts";
 import { accessTokenRecord, removeAccessTokenRecord } from "./records/security.ts";
 import { bytes, type Decoded, type Init, type Schema, schema } from "./schema/schema.ts";
 
@@ -22,6 +27,9 @@ export const EXTENSION_RECORDS = {
   operation: { key: 5, schema: operationRecord },
   operationTargets: { key: 6, schema: operationTargetsRecord },
   brokerMaintenance: { key: 10, schema: brokerMaintenanceRecord },
+  topicPolicy: { key: 11, schema: topicPolicyRecord },
+  removeTopicPolicy: { key: 12, schema: removeTopicPolicyRecord },
+  topicExemption: { key: 13, schema: topicExemptionRecord },
 } as const;
 
 interface ExtensionType {

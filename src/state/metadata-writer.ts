@@ -193,6 +193,10 @@ const APPLIERS: Appliers = {
   operation: ({ edits }, _data, record) => edits.set(RowKeys.operation, recordRow, record),
   operationTargets: ({ edits }, { page, targets }, record) =>
     edits.set(RowKeys.operationTargets(page), recordRow, targets.length === 0 ? null : record),
+  topicPolicy: ({ edits }, { name }, record) => edits.set(RowKeys.policy(name), recordRow, record),
+  removeTopicPolicy: ({ edits }, { name }) => edits.set(RowKeys.policy(name), recordRow, null),
+  topicExemption: ({ edits }, { topicId, expirationMs }, record) =>
+    edits.set(RowKeys.exemption(topicId), recordRow, expirationMs === 0 ? null : record),
   accessToken: ({ edits }, _data, record) => putAccessToken(edits, record),
   removeAccessToken: ({ edits }, { tokenId }) => removeAccessToken(edits, tokenId),
   rememberedAnswer: ({ edits }, _data, record) => storeResponse(edits, record),

@@ -57,6 +57,28 @@ export const OWN_RECORDS_OF_EACH_TYPE: readonly ExtensionRecord[] = [
     data: { page: 1, targets: [{ ...PARTITION, replicas: [1, 2] }] },
   },
   { type: "brokerMaintenance", version: 0, data: { brokerId: 1, state: "drained", holder: "h" } },
+  {
+    type: "topicPolicy",
+    version: 0,
+    data: {
+      name: "production",
+      patternType: "PREFIXED",
+      pattern: "prod.",
+      action: "block",
+      deletionProtection: true,
+      bounds: [
+        { name: "partitions", min: null, max: "50", allowed: [] },
+        { name: "cleanup.policy", min: null, max: null, allowed: ["compact", "delete"] },
+      ],
+      namePrefixes: ["prod.a"],
+    },
+  },
+  { type: "removeTopicPolicy", version: 0, data: { name: "another" } },
+  {
+    type: "topicExemption",
+    version: 0,
+    data: { topicId: PARTITION.topicId, expirationMs: 1_700_000_060_000 },
+  },
   { type: "removeAccessToken", version: 0, data: { tokenId: "AbCdEfGhIjK_" } },
   {
     type: "rememberedAnswer",

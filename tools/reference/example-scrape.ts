@@ -56,6 +56,7 @@ const FACTS: Required<ControllerFacts> = {
     newActiveControllers: 0,
     leaderChanges: COUNTS,
     fencings: COUNTS,
+    policyViolations: COUNTS,
     uncleanElections: 0,
     electionsFromElr: 0,
     appendedRecords: 0,

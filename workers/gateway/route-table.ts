@@ -20,6 +20,7 @@ import { metricsRoutes } from "./routes/metrics.ts";
 import { operationRoutes } from "./routes/operations.ts";
 import { partitionRoutes } from "./routes/partitions.ts";
 import { planRoutes } from "./routes/plans.ts";
+import { policyRoutes } from "./routes/policies.ts";
 import { diagnosticsRoutes } from "./routes/quorum/diagnostics.ts";
 import { quorumRoutes } from "./routes/quorum/quorum.ts";
 import { snapshotRoutes } from "./routes/quorum/snapshots.ts";
@@ -55,6 +56,7 @@ export const CLUSTER_ROUTES: readonly Route[] = [
   ...reassignmentRoutes,
   ...topicRoutes,
   ...partitionRoutes,
+  ...policyRoutes,
   ...electionRoutes,
   ...planRoutes,
   ...operationRoutes,

@@ -1,11 +1,13 @@
 // `quorate migrate revert`: converts the directory of a stopped controller for Apache Kafka, with the same identity, vote and log.
 
 import { present } from "../../../src/base/assert.ts";
+import { complete } from "../../../src/base/steps.ts";
 import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
 import { VOTER_PRINCIPALS_PROPERTY } from "../../../src/controller/properties/voter-principals.ts";
 import { KRAFT_FEATURE } from "../../../src/state/features/features.ts";
 import { levelName, METADATA_FEATURE } from "../../../src/state/features/metadata-version.ts";
 import { maintenanceIds } from "../../../src/state/partitions/leader-election.ts";
+import { readingPolicies } from "../../../src/state/policies/policy-set.ts";
 import { type ControllerFile, readDocument } from "../../controller/controller-file.ts";
 import { completeWhileStopped, whileStopped } from "../../controller/recovered-directory.ts";
 import { readMetaProperties } from "../../storage/data/meta-properties.ts";
@@ -113,6 +115,7 @@ function planLines(file: ControllerFile, copy: MetadataCopy, replayed: ReplayedC
   const startOffset = copy.whole?.().snapshot?.id.endOffset ?? 0;
   const vote = election?.votedId === -1 ? "no vote" : `vote for ${election?.votedId}`;
   const tokenCount = replayed.view.accessTokenCount();
+  const policyCount = complete(readingPolicies(replayed.view)).policies.length;
   const losses = [
     "the HTTP API, the console, the metrics and the audit log of this controller",
     "its history of the metadata, and the causes of changes",
@@ -120,6 +123,11 @@ function planLines(file: ControllerFile, copy: MetadataCopy, replayed: ReplayedC
     ...(tokenCount === 0
       ? []
       : [`access tokens (${tokenCount}): Apache accepts none, and omits them from its snapshots`]),
+    ...(policyCount === 0
+      ? []
+      : [
+          `topic policies (${policyCount}): Apache ignores them, so protected topics can be deleted`,
+        ]),
     ...maintenanceIds(replayed.view).map(
       (id) => `the maintenance of broker ${id}: Apache ignores it, so disable it first`,
     ),

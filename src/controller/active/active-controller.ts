@@ -24,6 +24,7 @@ import type { DecisionScope } from "./decision-scope.ts";
 import { LeadershipTransfer } from "./leadership-transfer.ts";
 import { OperationExecutor } from "./operation-executor.ts";
 import { PeriodicTasks } from "./periodic-tasks.ts";
+import { PolicyEnforcer } from "./policy-enforcer.ts";
 
 interface ActiveParts extends PipelineParts {
   readonly settings: Settings;
@@ -64,7 +65,8 @@ export class ActiveController {
     this.#sinceMs = nowMs;
     this.pipeline = pipeline;
     const own = { sessions, detector, mutationQuotas, pipeline, voters: () => replica.voters() };
-    this.scope = { settings, metadata, clock, prng, budget, apachePeers, ...own };
+    const policies = new PolicyEnforcer(parts);
+    this.scope = { settings, metadata, clock, prng, budget, apachePeers, policies, ...own };
     this.transfer = new LeadershipTransfer(parts);
     this.brokers = new BrokerMonitor(this.scope, () => replica.answerBrokerFetches(), nowMs);
     this.#executor = new OperationExecutor(parts, this.scope);

@@ -12,6 +12,7 @@ import type { ApplyingLog } from "../metadata/applying-log.ts";
 import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import type { ApachePeers } from "../quorum/apache-peers.ts";
 import type { CommitPipeline } from "./commit-pipeline.ts";
+import type { PolicyEnforcer } from "./policy-enforcer.ts";
 
 export interface DecisionScope {
   readonly settings: Settings;
@@ -27,6 +28,7 @@ export interface DecisionScope {
   readonly sessions: BrokerSessions;
   readonly detector: FailureDetector;
   readonly mutationQuotas: MutationQuotas;
+  readonly policies: PolicyEnforcer;
   /** For the earlier parts of a decision in parts. */
   readonly pipeline: Pick<CommitPipeline, "append">;
 }

@@ -98,6 +98,8 @@ export interface RuntimeFacts {
   readonly leaderChanges: Readonly<Record<string, number>>;
   /** Fenced brokers by cause. Controllers of earlier builds do not report them. */
   readonly fencings?: Readonly<Record<string, number>>;
+  /** By the action of the policy. */
+  readonly policyViolations?: Readonly<Record<string, number>>;
   readonly uncleanElections: number;
   readonly electionsFromElr: number;
   readonly appendedRecords: number;

@@ -5,9 +5,9 @@
 
 import { AclOperation, ResourceType } from "../../protocol/acl-vocabulary.ts";
 import type { AuthorizedAction } from "../../state/acls/authorizer.ts";
+import { INTERNAL_TOPICS } from "../../state/model/topic-name.ts";
 
 /** A broker creates these topics itself. It forwards the creation of all others with the principal of its client. */
-const INTERNAL_TOPICS = ["__consumer_offsets", "__transaction_state", "__share_group_state"];
 
 export function isBrokerPrincipal(principal: string): boolean {
   return principal.startsWith("Broker:");

@@ -148,6 +148,9 @@ const SUBJECTS: Subjects = {
   removeAccessToken: none,
   operation: none,
   operationTargets: none,
+  topicPolicy: none,
+  removeTopicPolicy: none,
+  topicExemption: none,
   rememberedAnswer: none,
   forgetAnswers: none,
 };

@@ -40,15 +40,19 @@ export const operationCalls = {
     },
     // The permission of AlterPartitionReassignments.
     permission: alterCluster,
-    *decide({ change }, { parts, caller, cause, nowMs }) {
+    *decide({ change }, { parts, active, caller, cause, nowMs }) {
       const { metadata, clock, replica, peerMessages } = parts;
       const { isMixed, description } = peerMessages.apachePeers;
-      const decision = yield* deciding(change, metadata.view(), {
+      const view = metadata.view();
+      const context = {
         principal: cause.principal,
         timeMs: clock.timeMs(nowMs),
         epoch: replica.epoch,
         mixedQuorum: isMixed ? description : null,
-      });
+      };
+      const decision = yield* active.scope.policies.enforcing(view, { caller, nowMs }, (policies) =>
+        deciding(change, view, { ...context, policies }),
+      );
       return withReply(withCause(decision, cause), (status) => ({
         operation: visibleOperation(status, caller),
       }));

@@ -22,6 +22,7 @@ import { listReads } from "../reads/read-lists.ts";
 import { clusterReads } from "../reads/read-metadata.ts";
 import { operationReads } from "../reads/read-operations.ts";
 import { permissionDenial } from "../reads/read-permissions.ts";
+import { policyReads } from "../reads/read-policies.ts";
 import { surveyReads } from "../reads/read-surveys.ts";
 
 const READS = {
@@ -33,6 +34,7 @@ const READS = {
   ...imageReads,
   ...operationReads,
   ...accessTokenReads,
+  ...policyReads,
   ...historyReads,
   ...diffReads,
   ...timelineReads,

@@ -29,6 +29,7 @@ export class ControllerMetrics {
   fetchedRecords = 0;
   readonly exceededLimits = newLimitCounts();
   readonly fencings = new Map<string, number>(FENCING_CAUSES.map((cause) => [cause, 0]));
+  readonly policyViolations = { block: 0, warn: 0 };
   readonly apiCalls = new Map<string, number>();
   readonly requests = new Map<ApiName, number>();
   readonly commitLatencies = new LatencyHistogram();

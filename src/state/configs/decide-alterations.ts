@@ -10,6 +10,7 @@ import { SIZE } from "../../limits/limits.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { BATCH_TOO_LARGE, MAX_RECORDS_PER_USER_OP, type RecordGroup } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
+import type { PolicyGuard } from "../model/topic-policy.ts";
 import { alterationRefusal, type ConfigChange } from "./config-alteration.ts";
 import { type ConfigResourceName, clearElrRecords, configRecord } from "./config-records.ts";
 import {
@@ -25,6 +26,7 @@ export interface AlterConfigsContext {
   readonly permissions: ConfigPermissions;
   /** True when a broker has forwarded the request. */
   readonly forwarded: boolean;
+  readonly policies?: PolicyGuard | undefined;
 }
 
 /** Refuses all resources of a request, not only the one at which the error was found. */
@@ -54,7 +56,7 @@ export function* decideAlterations<
 >(
   resources: readonly R[],
   view: MetadataView,
-  { plan, permissions, forwarded, validateOnly }: Alterations<R>,
+  { plan, permissions, forwarded, validateOnly, policies }: Alterations<R>,
 ): Steps<DecidedAlterations | RequestRefusal> {
   const { accepted, refused } = yield* sortResources(resources, permissions);
   const configs: ConfigRecord[] = [];
@@ -66,10 +68,12 @@ export function* decideAlterations<
     yield* validationSteps(resource.configs);
     const changes = plan(resource);
     if (changes instanceof RequestRefusal) return changes;
-    const refusal =
+    let refusal =
       changes instanceof Refusal
         ? changes
         : alterationRefusal(view, { ...resource, changes }, { forwarded });
+    if (policies && refusal === null && !(changes instanceof Refusal))
+      refusal = yield* policies.checkingConfigs(resource, changes);
     if (refusal === null && !(changes instanceof Refusal)) {
       configs.push(...changes.map(({ name, value }) => configRecord(resource, name, value)));
       groups.push({ recordCount: changes.length });

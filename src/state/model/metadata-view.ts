@@ -7,6 +7,7 @@ import type { Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import type { OperationState, Target } from "./operation-state.ts";
 import type { NameRange } from "./topic-name.ts";
+import type { TopicExemption, TopicPolicy } from "./topic-policy.ts";
 
 export interface Endpoint {
   readonly name: string;
@@ -174,6 +175,7 @@ export type RowGroup =
   | "quotas"
   | "acls"
   | "operation"
+  | "policies"
   | "delegation-tokens";
 
 /** One part of a quota entity: a user, a client id or an IP address. A null name stands for the default of the type. */
@@ -434,6 +436,9 @@ export interface MetadataView {
   operationTargets(page: number): readonly Target[];
   /** The brokers that get no new replicas because of a decommission, also after its end. */
   leavingBrokerIds(): readonly number[];
+
+  /** All exemptions, and all policies by name. Null as in `searchTopics`. `policies/policy-set.ts` caches them. */
+  searchPolicies(): Iterable<TopicPolicy | TopicExemption | null>;
 
   /** The first producer id that is not allocated. */
   nextProducerId(): bigint;

@@ -14,6 +14,9 @@ export interface NameRange {
 
 export const ALL_NAMES: NameRange = { start: "-", end: "~" };
 
+/** The topics that Kafka marks as internal. */
+export const INTERNAL_TOPICS = ["__consumer_offsets", "__transaction_state", "__share_group_state"];
+
 /** True when the text is not empty and has only characters that a topic name may have. */
 export function hasLegalCharacters(text: string): boolean {
   return LEGAL.test(text);

@@ -7,8 +7,10 @@ import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
 import { clipMessage, type Decision, responseOnly } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import { isInProgress, type OperationState, operationRecord } from "../model/operation-state.ts";
+import type { PolicyGuard } from "../model/topic-policy.ts";
 import { checkGoal, destinationsOf } from "../planning/check-goal.ts";
 import { checkingAssignments, targetRecords } from "./assignments.ts";
+import { checkingGoalFactors } from "./goal-factors.ts";
 import { MAX_ACTIVE_MOVES, without } from "./move-steps.ts";
 import { APACHE_ADVICE, type OperationGoal } from "./operation.ts";
 import { type OperationStatus, statusOf } from "./operation-status.ts";
@@ -42,6 +44,7 @@ export interface OperationContext {
   readonly epoch: number;
   /** The start of a sentence that names the Apache voters; null without any. */
   readonly mixedQuorum: string | null;
+  readonly policies?: PolicyGuard | undefined;
 }
 
 const NO_OPERATION = new Refusal(
@@ -56,7 +59,7 @@ const NOT_BLOCKED = { blockedCount: 0, blockers: [] } as const;
 
 /**
  * Changes only the stored operation; the executor moves the replicas. Each change can be repeated. Error codes: INVALID_REQUEST,
- * REASSIGNMENT_IN_PROGRESS, NO_REASSIGNMENT_IN_PROGRESS, POLICY_VIOLATION (mixed quorum), and those for an impossible goal.
+ * REASSIGNMENT_IN_PROGRESS, NO_REASSIGNMENT_IN_PROGRESS, POLICY_VIOLATION (mixed quorum, policy), and those for an impossible goal.
  */
 export function* decideOperationChange(
   change: OperationChange,
@@ -110,6 +113,8 @@ function* decideStart(
       ? yield* checkingAssignments(goal.partitions, view)
       : yield* checkGoal(view, goal);
   if (checked instanceof Refusal) return responseOnly(checked);
+  const violation = context.policies && (yield* checkingGoalFactors(goal, view, context.policies));
+  if (violation) return responseOnly(violation);
   const pages = targetRecords(checked ?? []);
   const operation = { ...newOperation(start, view, context), targetPages: pages.length };
   const response = statusOf(operation, view, context.timeMs);

@@ -2,7 +2,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
-import { mapSteps, type Steps } from "../../base/steps.ts";
+import type { Steps } from "../../base/steps.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import {
@@ -13,6 +13,7 @@ import {
 } from "../model/decision.ts";
 import type { MetadataView, PartitionState, TopicState } from "../model/metadata-view.ts";
 import { quotedTopicName } from "../model/topic-name.ts";
+import type { PolicyGuard } from "../model/topic-policy.ts";
 import { type PartitionChange, partitionChange } from "./partition-change.ts";
 import { isReassigning, reassignmentRevert, reassignmentTo } from "./partition-reassignment.ts";
 import { MAX_REPLICATION_FACTOR, TOO_MANY_REPLICAS } from "./placement.ts";
@@ -25,12 +26,13 @@ type Response = NonNullable<ResponseInit<"alterPartitionReassignments">["respons
 
 /**
  * Error codes for one partition: UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR (with
- * `allowReplicationFactorChange` false), NO_REASSIGNMENT_IN_PROGRESS, and UNKNOWN_SERVER_ERROR after 10,000 changes. The
- * accepted changes are atomic.
+ * `allowReplicationFactorChange` false), NO_REASSIGNMENT_IN_PROGRESS, POLICY_VIOLATION, and UNKNOWN_SERVER_ERROR after
+ * 10,000 changes. The accepted changes are atomic.
  */
 export function* decideAlterPartitionReassignments(
   request: Request,
   view: MetadataView,
+  policies?: PolicyGuard,
 ): Steps<Decision<ResponseInit<"alterPartitionReassignments">>> {
   if (request.topics.length === 0) return responseOnly({});
   const alteration: Alteration = {
@@ -44,10 +46,13 @@ export function* decideAlterPartitionReassignments(
   for (const { name, partitions } of request.topics) {
     if (responses.length > 0) yield;
     const topic = view.topicByName(name);
-    const altered = yield* mapSteps(partitions, (requested) => ({
-      partitionIndex: requested.partitionIndex,
-      ...errorFields(alter(alteration, name, topic, requested)),
-    }));
+    const altered = [];
+    for (const requested of partitions) {
+      if (altered.length > 0) yield;
+      const violation = policies && (yield* checkingFactor(view, policies, topic, requested));
+      const refusal = violation ?? alter(alteration, name, topic, requested);
+      altered.push({ partitionIndex: requested.partitionIndex, ...errorFields(refusal) });
+    }
     responses.push({ name, partitions: altered });
   }
   return {
@@ -69,6 +74,19 @@ interface Alteration {
   readonly records: NewRecord[];
   /** The number of directories of each partition after its records. */
   readonly directoryCounts: Map<string, number>;
+}
+
+/** A cancellation only restores the former replicas, so no policy refuses it. */
+function* checkingFactor(
+  view: MetadataView,
+  policies: PolicyGuard,
+  topic: TopicState | null,
+  { partitionIndex, replicas }: RequestedPartition,
+): Steps<Refusal | null> {
+  const partition = topic && view.partition(topic.topicId, partitionIndex);
+  if (topic === null || partition === null || replicas === null) return null;
+  const before = factorAfterReassignment(partition);
+  return yield* policies.checkingFactor(topic.name, before, replicas.length);
 }
 
 function alter(

@@ -36,6 +36,7 @@ import {
 } from "../model/metadata-view.ts";
 import type { OperationState, Target } from "../model/operation-state.ts";
 import { ALL_NAMES, canCollide } from "../model/topic-name.ts";
+import type { TopicExemption, TopicPolicy } from "../model/topic-policy.ts";
 import { PageReader } from "./page-reader.ts";
 import { PartitionSearch } from "./partition-index.ts";
 import { hasMark, isIndexedBy } from "./partition-mark.ts";
@@ -48,6 +49,7 @@ import {
   aclOf,
   credentialOf,
   operationOf,
+  policyOrExemptionOf,
   quotaOf,
   recordRow,
   targetsOf,
@@ -76,7 +78,7 @@ import {
 } from "./rows/small-rows.ts";
 import { topicRow } from "./rows/topic-row.ts";
 import { firstExpiryMs, responsesExpiringFrom, storedResponseAt } from "./stored-responses.ts";
-import type { VersionedStore } from "./versioned-store.ts";
+import type { Row, VersionedStore } from "./versioned-store.ts";
 import {
   BROKERS,
   CONFIGS,
@@ -388,6 +390,11 @@ export class MetadataReader implements MetadataView {
 
   leavingBrokerIds(): readonly number[] {
     return this.operation()?.leavingBrokerIds ?? [];
+  }
+
+  searchPolicies(): Iterable<TopicPolicy | TopicExemption | null> {
+    const decode = ({ value }: Row) => policyOrExemptionOf(recordRow.decode(value));
+    return this.#rows.search(KeyRanges.policies, decode);
   }
 
   nextProducerId(): bigint {

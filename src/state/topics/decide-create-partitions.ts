@@ -17,6 +17,7 @@ import {
   responseOnly,
 } from "../model/decision.ts";
 import type { MetadataView, TopicState } from "../model/metadata-view.ts";
+import type { PolicyGuard } from "../model/topic-policy.ts";
 import {
   type Placement,
   placementSteps,
@@ -46,6 +47,7 @@ interface CreatePartitionsContext {
   readonly capacityRefusal?: (partitions: number) => Refusal | null;
   /** The mutation quota of the caller; unlimited when absent. */
   readonly quota?: MutationQuota;
+  readonly policies?: PolicyGuard | undefined;
 }
 
 const TOO_MANY_PARTITIONS = new Refusal(
@@ -154,6 +156,10 @@ function* grow(
   const shape = { partitions: added, replicationFactor };
   const noRoom = context.capacityRefusal?.(quotaUsage.partitions + added);
   if (noRoom) return noRoom;
+  const { policies } = context;
+  const resize = [topic.name, topic.partitionCount, requested.count] as const;
+  const violation = policies && (yield* policies.checkingPartitions(...resize));
+  if (violation) return violation;
   if (!quotaUsage.accepts(added)) {
     return new Refusal(ErrorCode.THROTTLING_QUOTA_EXCEEDED);
   }
@@ -171,6 +177,7 @@ function* grow(
       isr: initialIsr(view, replicas),
     }),
   );
+  policies?.onResized(...resize);
   return { records, weight: growthWeight(topic.partitionCount, shape, brokerCount) };
 }
 

@@ -22,6 +22,7 @@ import {
 } from "../model/decision.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
 import { canCollide, collisionForm, topicNameRefusal } from "../model/topic-name.ts";
+import type { PolicyGuard } from "../model/topic-policy.ts";
 import { placementSteps, placeReplicas, type ShutdownPredicate } from "../partitions/placement.ts";
 import {
   assignmentRefusal,
@@ -50,6 +51,7 @@ interface CreateTopicsContext {
   readonly capacityRefusal?: (partitions: number) => Refusal | null;
   /** The mutation quota of the caller; unlimited when absent. */
   readonly quota?: MutationQuota;
+  readonly policies?: PolicyGuard | undefined;
 }
 
 const USE_DEFAULT = -1;
@@ -188,6 +190,11 @@ function* create(creation: Creation, topic: RequestedTopic): Steps<Result> {
   if (placed instanceof Refusal) return refusedTopic(name, placed);
   const noRoom = context.capacityRefusal?.(creation.quotaUsage.partitions + placed.length);
   if (noRoom) return refusedTopic(name, noRoom);
+  const shape = { partitions: placed.length, replicationFactor: replicaCount / placed.length };
+  const { policies } = context;
+  const violation =
+    policies && (yield* policies.checkingCreation(name, shape, overridesOf(topic.configs)));
+  if (violation) return refusedTopic(name, violation);
   if (!creation.quotaUsage.accepts(placed.length)) {
     return refusedTopic(name, new Refusal(ErrorCode.THROTTLING_QUOTA_EXCEEDED));
   }
@@ -200,7 +207,7 @@ function* create(creation: Creation, topic: RequestedTopic): Steps<Result> {
     records.push(newPartitionRecord(view, { topicId, partitionIndex, replicas, isr }));
     partitionIndex += 1;
   }
-  const shape = { partitions: placed.length, replicationFactor: replicaCount / placed.length };
+  policies?.onResized(name, 0, placed.length);
   groups.push({
     recordCount: records.length - start,
     weight: topicWeight(shape, view.brokers().length),

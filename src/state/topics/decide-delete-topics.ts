@@ -16,6 +16,7 @@ import {
   responseOnly,
 } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
+import type { PolicyGuard } from "../model/topic-policy.ts";
 import { type MutationQuota, QuotaUsage, type TopicDecision } from "../quotas/mutation-quota.ts";
 import type { TopicPermissions } from "./topic-permissions.ts";
 import { deletionWeight } from "./topic-weight.ts";
@@ -31,6 +32,7 @@ interface DeleteTopicsContext {
   readonly permissions: Pick<TopicPermissions, "mayDescribe" | "mayDelete">;
   /** The mutation quota of the caller; unlimited when absent. */
   readonly quota?: MutationQuota;
+  readonly policies?: PolicyGuard | undefined;
 }
 
 const FIRST_VERSION_WITH_IDS = 6;
@@ -38,7 +40,7 @@ const FIRST_VERSION_WITH_DISABLED = 3;
 
 /**
  * Error codes for one topic: INVALID_REQUEST, UNKNOWN_TOPIC_OR_PARTITION, UNKNOWN_TOPIC_ID, THROTTLING_QUOTA_EXCEEDED,
- * TOPIC_AUTHORIZATION_FAILED. For all topics: POLICY_VIOLATION, TOPIC_DELETION_DISABLED. The record of a deleted topic
+ * TOPIC_AUTHORIZATION_FAILED, POLICY_VIOLATION. For all topics: POLICY_VIOLATION, TOPIC_DELETION_DISABLED. The record of a deleted topic
  * removes its configs and partitions as well.
  */
 export function* decideDeleteTopics(
@@ -46,7 +48,7 @@ export function* decideDeleteTopics(
   view: MetadataView,
   context: DeleteTopicsContext,
 ): Steps<TopicDecision<ResponseInit<"deleteTopics">>> {
-  const { version, enabled, permissions, quota } = context;
+  const { version, enabled, permissions, quota, policies } = context;
   const requested = version >= FIRST_VERSION_WITH_IDS ? request.topics : byName(request.topicNames);
   if (!enabled) return disabled(requested, version);
   const split = splitRequest(requested);
@@ -60,6 +62,11 @@ export function* decideDeleteTopics(
   for (const [topicId, name] of deleted) {
     if (results.length > 0) yield;
     const partitions = view.topicById(topicId)?.partitionCount ?? 0;
+    const violation = policies && (yield* policies.checkingDeletion(name, topicId));
+    if (violation) {
+      results.push({ name, topicId, ...errorFields(violation) });
+      continue;
+    }
     if (!quotaUsage.accepts(partitions)) {
       results.push({
         name,
@@ -69,6 +76,7 @@ export function* decideDeleteTopics(
       continue;
     }
     const shape = { partitions, replicationFactor: view.replicationFactor(topicId) };
+    policies?.onResized(name, partitions, 0);
     records.push({ type: "removeTopic", version: 0, data: { topicId } });
     groups.push({ recordCount: 1, weight: deletionWeight(shape, brokerCount) });
     results.push({ name, topicId });

@@ -101,7 +101,8 @@ test("a broker's log is replayed on a backup that it continues, because its own 
       "backup",
     );
   };
-  const loss = "Lost: access tokens from before offset 457, which a broker's snapshot omits.";
+  const loss =
+    "Lost: access tokens and topic policies from before offset 457, which a broker's snapshot omits.";
   expect((await recover([broker, backupAt(1)])).lines).not.toContain(loss);
   const diverged = await recover([broker, backupAt(0)]);
   expect(diverged.lines).toContain(loss);

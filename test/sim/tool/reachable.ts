@@ -242,6 +242,9 @@ const EXPLAINED: Readonly<Record<string, string>> = {
   "record fenceBroker": "only logs of releases before metadata.version 3.3 hold it",
   "record unfenceBroker": "only logs of releases before metadata.version 3.3 hold it",
   "record removeAccessToken": "no simulated client revokes an access token",
+  "record removeTopicPolicy": "no simulated client sets a policy",
+  "record topicExemption": "no simulated client sets a policy",
+  "record topicPolicy": "no simulated client sets a policy",
   "record zkMigrationState": "only clusters that came from ZooKeeper have it",
 };
 

@@ -10,6 +10,7 @@ import { CONFIG_SCHEMAS } from "../schemas/config-schemas.ts";
 import { DIAGNOSTICS_SCHEMAS } from "../schemas/diagnostics-schemas.ts";
 import { LOG_SCHEMAS } from "../schemas/log-schemas.ts";
 import { OPERATION_SCHEMAS } from "../schemas/operation-schemas.ts";
+import { POLICY_SCHEMAS } from "../schemas/policy-schemas.ts";
 import { REGISTRY_SCHEMAS } from "../schemas/registry-schemas.ts";
 import { RESTART_SCHEMAS } from "../schemas/restart-schemas.ts";
 import { SECURITY_SCHEMAS } from "../schemas/security-schemas.ts";
@@ -40,6 +41,7 @@ const DEFINITIONS: Record<string, v.GenericSchema> = {
   ...CLUSTER_SCHEMAS,
   ...BROKER_SCHEMAS,
   ...RESTART_SCHEMAS,
+  ...POLICY_SCHEMAS,
   ...TOPIC_SCHEMAS,
   ...OPERATION_SCHEMAS,
   ...CONFIG_SCHEMAS,

@@ -353,6 +353,11 @@ const OURS: readonly ControllerFamily[] = [
     ({ runtime }) => byLabel("cause", runtime.fencings ?? {}),
   ),
   counter(
+    "quorate_policy_violations_total",
+    "Changes of topics that a policy has refused (block) or warned about (warn) since this controller started.",
+    ({ runtime }) => byLabel("action", runtime.policyViolations ?? {}),
+  ),
+  counter(
     "quorate_limit_exceeded_total",
     "Requests that this controller has refused and connections that it has closed since it started, by limit.",
     ({ runtime }) => byLabel("limit", runtime.exceededLimits),

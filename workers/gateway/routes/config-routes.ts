@@ -128,7 +128,7 @@ function changingRoutes(of: ConfigRouteOptions): readonly Route[] {
     responses: CHANGED,
     errors: {
       ...(of.refusesUnknownConfigs && { 404: "A config is unknown." }),
-      40002: "The name or the value of a config is invalid.",
+      40002: "The name or the value of a config is invalid, or a policy refuses the change.",
       ...of.errors,
     },
     permission: { operation: CHANGE, ...of.permissionOn },

@@ -127,7 +127,7 @@ const start = route({
     ...UNKNOWN_PARTITION,
     ...UNKNOWN_BROKER,
     40002:
-      "Another operation is in progress, the brokers cannot reach the goal, or the quorum has Apache voters.",
+      "Another operation is in progress, the brokers cannot reach the goal, a policy refuses it, or the quorum has Apache voters.",
   },
   async handle(call) {
     const { body } = call;

@@ -184,7 +184,8 @@ const start = route({
   responses: { 204: { description: "Started or completed.", schema: null } },
   errors: {
     ...UNKNOWN_PARTITION,
-    40002: "A replica is duplicated, or its broker is not registered or gets no new replicas.",
+    40002:
+      "A replica is duplicated, its broker is not registered or gets no new replicas, or a policy refuses the number of replicas.",
   },
   permission: ALTER_CLUSTER,
   handle: (call) => alterReassignment(call, call.body.replicas),

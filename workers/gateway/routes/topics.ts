@@ -201,7 +201,7 @@ const create = route({
   },
   errors: {
     40002:
-      "The topic exists, too few brokers are active, or the name, an assignment or a config is invalid.",
+      "The topic exists, too few brokers are active, a policy refuses the topic, or the name, an assignment or a config is invalid.",
   },
   permission: {
     operation: "CREATE",
@@ -266,7 +266,8 @@ const addPartitions = route({
   },
   errors: {
     ...UNKNOWN_TOPIC,
-    40002: "The topic has as many partitions or more, or too few brokers are active.",
+    40002:
+      "The topic has as many partitions or more, too few brokers are active, or a policy refuses the number.",
   },
   permission: { operation: "ALTER", resourceType: "TOPIC", resource: onTopicOfPath },
   async handle(call) {
@@ -301,7 +302,10 @@ const remove = route({
   params: { topic_name: topicName },
   headers: TAKES_IF_MATCH,
   responses: { 204: { description: "Deleted.", schema: null } },
-  errors: { ...UNKNOWN_TOPIC, 40002: "delete.topic.enable is false." },
+  errors: {
+    ...UNKNOWN_TOPIC,
+    40002: "A policy protects the topic, or delete.topic.enable is false.",
+  },
   permission: { operation: "DELETE", resourceType: "TOPIC", resource: onTopicOfPath },
   async handle(call) {
     const name = requireTopicName(call.params.topic_name);

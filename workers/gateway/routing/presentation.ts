@@ -8,6 +8,7 @@ import type {
   FeatureRange,
   PartitionState,
 } from "../../../src/state/model/metadata-view.ts";
+import { INTERNAL_TOPICS } from "../../../src/state/model/topic-name.ts";
 import { clusterParameter } from "../http/cluster-parameter.ts";
 import { CLUSTERS } from "./cluster-path.ts";
 import { baseUrl, type GatewayContext } from "./gateway-context.ts";
@@ -168,8 +169,6 @@ export function brokerJson(links: Links, broker: BrokerState) {
     partition_replicas: links.related(steps, "partition-replicas"),
   };
 }
-
-const INTERNAL_TOPICS = ["__consumer_offsets", "__transaction_state", "__share_group_state"];
 
 interface TopicFacts {
   readonly name: string;

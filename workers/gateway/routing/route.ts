@@ -211,6 +211,7 @@ export const TAGS = {
   Registry: "The clusters of a deployment on Cloudflare. Takes the token of the deployment.",
   Topics: "Topics, their partitions and replicas.",
   Configs: "Configs of topics, brokers, groups and client metrics.",
+  Policies: "Deletion protection, and bounds on topics that bind all clients.",
   Brokers: "Brokers, and the requests that they send: registrations, heartbeats, ISR changes.",
   Partitions: "Partition reassignments and leader elections.",
   Operations:

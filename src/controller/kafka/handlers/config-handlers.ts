@@ -59,7 +59,9 @@ function alteration<N extends AlterApi>(
     forwarded: caller.kind === "connection" && caller.forwardedBy !== null,
   });
   const decideWhenActive = mutation<N>(function* (view, request, context, scope) {
-    const decision = yield* decide(request, view, contextOf(context));
+    const decision = yield* scope.policies.enforcing(view, context, (policies) =>
+      decide(request, view, { ...contextOf(context), policies }),
+    );
     return yield* inParts(scope, clearingElrsFirst(view, decision));
   }, LINEARIZABLE);
   return function* handleAlteration(parts, request, context) {

@@ -7,7 +7,10 @@ import { type Handlers, LINEARIZABLE, leaderRead, mutation } from "./handler.ts"
 
 export const PARTITION_HANDLERS = {
   alterPartitionReassignments: mutation(
-    (view, request) => decideAlterPartitionReassignments(request, view),
+    (view, request, context, scope) =>
+      scope.policies.enforcing(view, context, (policies) =>
+        decideAlterPartitionReassignments(request, view, policies),
+      ),
     LINEARIZABLE,
   ),
   listPartitionReassignments: leaderRead((view, request) =>

@@ -4,7 +4,9 @@ import { ErrorCode } from "../../../base/error-code.ts";
 import { Refusal } from "../../../base/refusal.ts";
 import type { Steps } from "../../../base/steps.ts";
 import type { Decision } from "../../../state/model/decision.ts";
+import type { MetadataView } from "../../../state/model/metadata-view.ts";
 import { principalParts } from "../../../state/model/principal.ts";
+import type { PolicyGuard } from "../../../state/model/topic-policy.ts";
 import {
   type MutationQuota,
   type TopicDecision,
@@ -40,6 +42,19 @@ export function* withMutationQuota<R extends object>(
   return { ...decision, response: { ...decision.response, throttleTimeMs } };
 }
 
+/** Decides within the topic policies and the mutation quota. */
+function withLimits<R extends object>(
+  view: MetadataView,
+  scope: DecisionScope,
+  context: RequestContext,
+  strictSince: number,
+  decide: (quota: MutationQuota, policies: PolicyGuard | undefined) => Steps<TopicDecision<R>>,
+) {
+  return scope.policies.enforcing(view, context, (policies) =>
+    withMutationQuota(scope, context, strictSince, (quota) => decide(quota, policies)),
+  );
+}
+
 function quotaOf(
   { mutationQuotas, metadata }: DecisionScope,
   { caller, nowMs }: RequestContext,
@@ -57,7 +72,7 @@ const STRICT_SINCE = { createTopics: 6, deleteTopics: 5, createPartitions: 3 } a
 export const TOPIC_HANDLERS = {
   createTopics: mutation(
     (view, request, context, scope) =>
-      withMutationQuota(scope, context, STRICT_SINCE.createTopics, (quota) =>
+      withLimits(view, scope, context, STRICT_SINCE.createTopics, (quota, policies) =>
         decideCreateTopics(request, view, {
           prng: scope.prng,
           version: context.version,
@@ -70,31 +85,34 @@ export const TOPIC_HANDLERS = {
           isShuttingDown: (broker) => scope.sessions.isShuttingDown(broker),
           capacityRefusal: (partitions) => capacityRefusal(scope, partitions, context.nowMs),
           quota,
+          policies,
         }),
       ),
     LINEARIZABLE,
   ),
   deleteTopics: mutation(
     (view, request, context, scope) =>
-      withMutationQuota(scope, context, STRICT_SINCE.deleteTopics, (quota) =>
+      withLimits(view, scope, context, STRICT_SINCE.deleteTopics, (quota, policies) =>
         decideDeleteTopics(request, view, {
           version: context.version,
           enabled: scope.settings.config.deleteTopicEnable,
           permissions: callerTopicPermissions(context.caller),
           quota,
+          policies,
         }),
       ),
     LINEARIZABLE,
   ),
   createPartitions: mutation(
     (view, request, context, scope) =>
-      withMutationQuota(scope, context, STRICT_SINCE.createPartitions, (quota) =>
+      withLimits(view, scope, context, STRICT_SINCE.createPartitions, (quota, policies) =>
         decideCreatePartitions(request, view, {
           prng: scope.prng,
           permissions: callerTopicPermissions(context.caller),
           isShuttingDown: (broker) => scope.sessions.isShuttingDown(broker),
           capacityRefusal: (partitions) => capacityRefusal(scope, partitions, context.nowMs),
           quota,
+          policies,
         }),
       ),
     LINEARIZABLE,

@@ -1,6 +1,6 @@
 /**
  * Rows that contain a metadata record as it was written: ACLs, quotas, SCRAM credentials, delegation and access tokens,
- * the operation and stored responses.
+ * policies, the operation and stored responses.
  */
 
 import { assert } from "../../../base/assert.ts";
@@ -18,6 +18,7 @@ import type {
   StoredResponse,
 } from "../../model/metadata-view.ts";
 import type { OperationState, Target } from "../../model/operation-state.ts";
+import type { TopicExemption, TopicPolicy } from "../../model/topic-policy.ts";
 import type { RowFormat } from "./row-format.ts";
 
 const FORMAT_VERSION = 0;
@@ -84,6 +85,11 @@ export function accessTokenOf(record: MetadataRecord): AccessTokenState {
 
 export function operationOf(record: MetadataRecord): OperationState {
   return dataOf(record, "operation") as OperationState;
+}
+
+export function policyOrExemptionOf(record: MetadataRecord): TopicPolicy | TopicExemption {
+  if (record.type === "topicExemption") return record.data;
+  return dataOf(record, "topicPolicy") as TopicPolicy;
 }
 
 export function targetsOf(record: MetadataRecord): readonly Target[] {

@@ -107,6 +107,8 @@ export const RowKeys = {
   responseSummary: "answers",
   responseTotalsOf: (principal: string): RowKey => `answers-of/${escapeText(principal)}`,
   accessTokenCount: "access-tokens",
+  policy: (name: string): RowKey => `policy/named/${escapeText(name)}`,
+  exemption: (topicId: Uuid): RowKey => `policy/exemption/${topicId}`,
   operation: "operation/state",
   operationTargets: (page: number): RowKey => `operation/targets/${digits(page)}`,
 } as const;
@@ -151,6 +153,7 @@ export const KeyRanges = {
   delegationTokens: childrenOf("delegation-token"),
   delegationTokenOwners: childrenOf("delegation-tokens-of"),
   accessTokens: childrenOf("access-token"),
+  policies: childrenOf("policy"),
   operation: childrenOf("operation"),
   /** The expirations of stored responses from `fromMs` to `throughMs`, both inclusive. */
   responseExpiries: (fromMs: number, throughMs: number): KeyRange => ({

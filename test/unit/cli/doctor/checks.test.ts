@@ -72,6 +72,7 @@ function factsOf(changes: Changes = {}): Facts {
       controllerIds: [],
     },
     backupFiles: null,
+    unprotectedTopics: [],
     partitions: PARTITIONS,
     maxBackupAgeMs: 26 * HOUR_MS,
     ...changes,
@@ -114,12 +115,21 @@ test("a sound cluster passes every check, and each line shows what was observed"
     "ok        certificates  1 read; first, the key expires in 30 days",
     "ok        backup        the newest in R2 is 60 min old",
     "ok        access        tokens required, with authorizer",
+    "ok        protection    no internal topic can be deleted",
     "ok        listeners     2 of 2 brokers can be checked",
     "ok        partitions    9 partitions on 2 brokers",
     "ok        racks         2 racks",
     "",
-    "12 ok",
+    "13 ok",
   ]);
+});
+
+test("protection is suggested for internal topics, and its absence is no warning", () => {
+  const report = reportOf(factsOf({ unprotectedTopics: ["__consumer_offsets"] }));
+  expect(report.status).toBe("ok");
+  expect(reportLines(report)).toContain(
+    "ok        protection    __consumer_offsets can be deleted; consider `quorate policy set internal --prefix __ --deletion-protection`",
+  );
 });
 
 test("without measurements no check that needs them passes, and each gives the reason", () => {

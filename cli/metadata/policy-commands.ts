@@ -1,0 +1,168 @@
+// `quorate policy`: sets, lists, deletes and checks topic policies.
+
+import { type Command, InvalidArgumentError, Option } from "commander";
+import type { KafkaPolicy, QuorateClient } from "../../client/quorate-client.ts";
+import { counted } from "../../client/sentences/words.ts";
+import { POLICY_ACTIONS } from "../../src/state/model/topic-policy.ts";
+import { addValue, integerOf } from "../command/arguments.ts";
+import { addClientCommand, run } from "../command/client-command.ts";
+import { usageError } from "../command/exit-status.ts";
+import { changeOutput, listOutput, type Output } from "../command/output.ts";
+
+type ConfigBound = KafkaPolicy["configs"][number];
+type Range = NonNullable<KafkaPolicy["partitions"]>;
+
+interface SetOptions {
+  readonly topic?: string;
+  readonly prefix?: string;
+  readonly allTopics?: boolean;
+  readonly action: KafkaPolicy["action"];
+  readonly deletionProtection?: boolean;
+  readonly partitions?: Range;
+  readonly replicationFactor?: Range;
+  readonly config?: ConfigBound[];
+  readonly maxTopics?: number;
+  readonly maxPartitions?: number;
+  readonly namePrefix?: string[];
+}
+
+export function addPolicyCommands(program: Command): void {
+  const policy = program.command("policy").description("protect topics, and limit their settings");
+  addClientCommand(policy, "set <name>", "add a policy, or replace all rules of one")
+    .addOption(new Option("--topic <name>", "select this topic").conflicts(["prefix", "allTopics"]))
+    .addOption(
+      new Option("--prefix <text>", "select the topics with this prefix").conflicts("allTopics"),
+    )
+    .option("--all-topics", "select all topics")
+    .option("--deletion-protection", "refuse deletion, and configs that discard messages")
+    .option("--partitions <range>", "partitions of a topic, such as 3..50, 3.. or ..50", countsOf)
+    .option("--replication-factor <range>", "replicas of a partition, such as 3 or 2..", countsOf)
+    .option(
+      "--config <name=value>",
+      "a range of a config, or one of its allowed values; repeatable",
+      addBound,
+    )
+    .option("--max-topics <count>", "limit on the number of selected topics", integerOf)
+    .option("--max-partitions <count>", "limit on the partitions of all selected topics", integerOf)
+    .option("--name-prefix <text>", "an allowed beginning of new names; repeatable", addValue)
+    .addOption(
+      new Option("--action <action>", "refuse violations, or only log and count them")
+        .choices(POLICY_ACTIONS)
+        .default("block"),
+    )
+    .action(run(setPolicy));
+  addClientCommand(policy, "list", "list policies").action(run(listPolicies));
+  addClientCommand(policy, "delete <name>", "delete a policy").action(run(deletePolicy));
+  addClientCommand(policy, "check [name]", "list existing violations of one policy or all").action(
+    run(checkPolicies),
+  );
+}
+
+function countsOf(text: string): Range {
+  if (!/^(\d+(\.\.\d*)?|\.\.\d+)$/.test(text))
+    throw new InvalidArgumentError("Expected a number, or a range such as 3..50, 3.. or ..50.");
+  const [min, max = min] = text.split("..");
+  return { ...(min && { min: Number(min) }), ...(max && { max: Number(max) }) };
+}
+
+/** Several values of one config are alternatives. */
+function addBound(text: string, before: readonly ConfigBound[] = []): ConfigBound[] {
+  const [, name, value] = /^([^=]+)=(.*)$/.exec(text) ?? [];
+  if (name === undefined || value === undefined)
+    throw new InvalidArgumentError("Expected name=value or name=min..max.");
+  const [, min, max] = /^(.*?)\.\.(.*)$/.exec(value) ?? [];
+  if (min !== undefined)
+    return [...before, { name, ...(min && { min }), ...(max && { max }), allowed: [] }];
+  const earlier = before.find((bound) => bound.name === name);
+  const extended = { ...earlier, name, allowed: [...(earlier?.allowed ?? []), value] };
+  return [...before.filter((bound) => bound !== earlier), extended];
+}
+
+async function setPolicy(client: QuorateClient, name: string, options: SetOptions) {
+  const { topic, prefix, allTopics } = options;
+  // An unset variable in a script must not select all topics.
+  if (!topic && !prefix && !allTopics)
+    throw usageError("Select topics with --topic, --prefix or --all-topics.");
+  const { value } = await client.policies.set(name, {
+    pattern_type: topic ? "LITERAL" : "PREFIXED",
+    pattern: topic ?? prefix ?? "",
+    action: options.action,
+    deletion_protection: options.deletionProtection,
+    partitions: options.partitions,
+    replication_factor: options.replicationFactor,
+    configs: options.config,
+    max_topics: options.maxTopics,
+    max_partitions: options.maxPartitions,
+    name_prefixes: options.namePrefix,
+  });
+  const effect = value.action === "block" ? "applies to" : "warns about";
+  return changeOutput(`Policy ${name} ${effect} ${topicsText(value)}: ${rulesText(value)}`, value);
+}
+
+async function listPolicies(client: QuorateClient): Promise<Output> {
+  return listOutput(
+    await client.policies.list().all(),
+    {
+      POLICY: (policy) => policy.policy_name,
+      TOPICS: topicsText,
+      ACTION: (policy) => policy.action,
+      RULES: rulesText,
+    },
+    "No policies.",
+  );
+}
+
+function topicsText({ pattern_type, pattern }: KafkaPolicy): string {
+  if (pattern_type === "LITERAL") return pattern;
+  return pattern === "" ? "all topics" : `${pattern}*`;
+}
+
+/** As the options of `quorate policy set`. */
+function rulesText(policy: KafkaPolicy): string {
+  const range = (bound?: Range | ConfigBound) => bound && `${bound.min ?? ""}..${bound.max ?? ""}`;
+  const values = {
+    partitions: [range(policy.partitions)],
+    "replication-factor": [range(policy.replication_factor)],
+    config: policy.configs.flatMap((bound) =>
+      (bound.allowed.length > 0 ? bound.allowed : [range(bound)]).map(
+        (value) => `${bound.name}=${value}`,
+      ),
+    ),
+    "max-topics": [policy.max_topics],
+    "max-partitions": [policy.max_partitions],
+    "name-prefix": policy.name_prefixes,
+  };
+  const options = Object.entries(values).flatMap(([option, texts]) =>
+    texts.flatMap((text) => (text === undefined ? [] : `--${option} ${text}`)),
+  );
+  return [...(policy.deletion_protection ? ["--deletion-protection"] : []), ...options].join(" ");
+}
+
+async function deletePolicy(client: QuorateClient, name: string): Promise<Output> {
+  // The deletion of an unknown policy succeeds, which would hide a typing error.
+  const policy = (await client.policies.list().all()).find((one) => one.policy_name === name);
+  if (policy === undefined)
+    throw new Error(`There is no policy ${name}. \`quorate policy list\` shows all.`);
+  await client.policies.delete(name);
+  return changeOutput(`Deleted policy ${name}.`, policy);
+}
+
+async function checkPolicies(client: QuorateClient, name: string | undefined): Promise<Output> {
+  const { violations, violation_count } = (await client.policies.check({ policyName: name })).value;
+  if (violation_count > 0) process.exitCode = 2;
+  const output = listOutput(
+    violations,
+    {
+      POLICY: (one) => one.policy_name,
+      ACTION: (one) => one.action,
+      TOPIC: (one) => one.topic_name ?? "-",
+      PROBLEM: (one) => one.problem,
+    },
+    "No violations.",
+  );
+  const more = violation_count - violations.length;
+  return {
+    ...output,
+    notes: more > 0 ? [`Not shown: ${counted(more, "further violation")}.`] : [],
+  };
+}

@@ -1,0 +1,69 @@
+/** Gives the decisions of the active controller their guard of policies, and logs and counts the violations. */
+
+import type { Steps } from "../../base/steps.ts";
+import { LogThrottle } from "../../limits/log-throttle.ts";
+import type { MetadataView } from "../../state/model/metadata-view.ts";
+import type { PolicyGuard } from "../../state/model/topic-policy.ts";
+import { PolicyCheck } from "../../state/policies/policy-check.ts";
+import { lacksPolicies, readingPolicies } from "../../state/policies/policy-set.ts";
+import { TopicTotals } from "../../state/policies/topic-totals.ts";
+import type { Caller } from "../authorization/caller.ts";
+import { isTopicHidden } from "../authorization/caller-topic-permissions.ts";
+import type { QuorumClock } from "../health/quorum-clock.ts";
+import type { ControllerMetrics } from "../reporting/controller-metrics.ts";
+import { clipped } from "../reporting/event-lines.ts";
+import type { EventLog } from "../reporting/event-log.ts";
+
+interface EnforcerParts {
+  readonly clock: Pick<QuorumClock, "timeMs">;
+  readonly events: EventLog;
+  readonly metrics: ControllerMetrics;
+}
+
+interface Requester {
+  readonly caller: Caller;
+  readonly nowMs: number;
+}
+
+type Decide<T> = (policies: PolicyGuard | undefined) => Steps<T>;
+
+export class PolicyEnforcer {
+  readonly #parts: EnforcerParts;
+  readonly #throttle = new LogThrottle();
+  /** Null while there is no policy: then the decisions do not report their changes. */
+  #totals: TopicTotals | null = null;
+
+  constructor(parts: EnforcerParts) {
+    this.#parts = parts;
+  }
+
+  /** Runs a decision on the newest state. Every decision that adds or removes topics or partitions must run here, for the totals. */
+  enforcing<T>(view: MetadataView, requester: Requester, decide: Decide<T>): Steps<T> {
+    if (!lacksPolicies(view)) return this.#checking(view, requester, decide);
+    this.#totals = null;
+    return decide(undefined);
+  }
+
+  *#checking<T>(view: MetadataView, requester: Requester, decide: Decide<T>): Steps<T> {
+    const set = yield* readingPolicies(view);
+    if (set.policies.length === 0) return yield* this.enforcing(view, requester, decide);
+    const { clock, events, metrics } = this.#parts;
+    const { caller, nowMs } = requester;
+    this.#totals ??= new TopicTotals();
+    const totals = this.#totals;
+    yield* totals.settling(view, set.policies);
+    const isHidden = (name: string) => isTopicHidden(caller, name);
+    const check = new PolicyCheck(view, set, { totals, timeMs: clock.timeMs(nowMs), isHidden });
+    const decision = yield* decide(check);
+    metrics.policyViolations.block += check.counts.block;
+    metrics.policyViolations.warn += check.counts.warn;
+    const client = { principal: clipped(caller.principal), host: caller.host };
+    for (const { policy, action, topic, problem } of check.violations) {
+      const fields = { policy, action, topic: topic ?? "", problem: clipped(problem), ...client };
+      // A client repeats the automatic creation of a topic several times per second.
+      const admitted = this.#throttle.admitUnlessRepeated(client.principal, fields, nowMs);
+      if (admitted !== null) events.add("policy-violated", admitted);
+    }
+    return decision;
+  }
+}

@@ -1,0 +1,66 @@
+/** Topic policies as they are stored, and the checks that decisions ask of them (docs/operating/policies.md). */
+
+import type { Refusal } from "../../base/refusal.ts";
+import type { Steps } from "../../base/steps.ts";
+import type { Uuid } from "../../base/uuid.ts";
+
+export const PATTERN_TYPES = ["LITERAL", "PREFIXED"] as const;
+export const POLICY_ACTIONS = ["block", "warn"] as const;
+/** The names of the bounds that are not on configs. The last two are totals over the selected topics. */
+export const SIZE_BOUNDS: readonly string[] = [
+  "partitions",
+  "replication_factor",
+  "max_topics",
+  "max_partitions",
+];
+
+/** Either a range, whose ends are inclusive and null if open, or a list of values. */
+export interface PolicyBound {
+  /** One of `SIZE_BOUNDS`, or a topic config. */
+  readonly name: string;
+  readonly min: string | null;
+  readonly max: string | null;
+  readonly allowed: readonly string[];
+}
+
+export interface TopicPolicy {
+  readonly name: string;
+  /** As in an ACL. The empty prefix selects all topics. */
+  readonly patternType: (typeof PATTERN_TYPES)[number];
+  readonly pattern: string;
+  readonly action: (typeof POLICY_ACTIONS)[number];
+  /** Refuses the deletion of a topic, and changes of configs that discard its messages. */
+  readonly deletionProtection: boolean;
+  readonly bounds: readonly PolicyBound[];
+  /** A new topic must begin with one of these, if there are any. */
+  readonly namePrefixes: readonly string[];
+}
+
+/** Lifts the deletion protection of one topic. It does not apply to a later topic of the same name. */
+export interface TopicExemption {
+  readonly topicId: Uuid;
+  /** In the time of the quorum. */
+  readonly expirationMs: number;
+}
+
+/** Returns POLICY_VIOLATION or null. */
+type Check = Steps<Refusal | null>;
+
+/** Applies the policies to the changes of one request, in their order. A decision gets none if the cluster has no policy. */
+export interface PolicyGuard {
+  checkingCreation(
+    name: string,
+    shape: { readonly partitions: number; readonly replicationFactor: number },
+    configs: ReadonlyMap<string, string>,
+  ): Check;
+  checkingPartitions(name: string, before: number, after: number): Check;
+  checkingFactor(name: string, before: number, after: number): Check;
+  checkingDeletion(name: string, topicId: Uuid): Check;
+  /** For valid changes of any resource. Later checks assume that the accepted ones are made. */
+  checkingConfigs(
+    resource: { readonly resourceType: number; readonly resourceName: string },
+    changes: readonly { readonly name: string; readonly value: string | null }[],
+  ): Check;
+  /** To be called for each accepted change of the number of partitions, which is 0 for a topic that does not exist. */
+  onResized(name: string, before: number, after: number): void;
+}

@@ -1,0 +1,146 @@
+/**
+ * The values of topic configs as brokers use them (KIP-226), and what policies say about their changes. `effective-config.ts` has
+ * the values as this controller sees them, which omit the configs of single brokers.
+ */
+
+import { present } from "../../base/assert.ts";
+import { once } from "../../base/once.ts";
+import { Refusal } from "../../base/refusal.ts";
+import { SeededMap } from "../../base/seeded-keys.ts";
+import type { Steps } from "../../base/steps.ts";
+import { configText, parseConfig } from "../configs/config-key.ts";
+import { staticTopicDefaults } from "../configs/effective-config.ts";
+import { TOPIC_CONFIGS, type TopicConfig } from "../configs/topic-config.ts";
+import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
+import type { TopicPolicy } from "../model/topic-policy.ts";
+import { boundProblem, magnitude, valueText } from "./bounds.ts";
+
+export type Configs = ReadonlyMap<string, string>;
+
+/** The dynamic configs that decide the values of one topic on one broker. Earlier ones take precedence. */
+export interface Layers {
+  readonly topic: Configs;
+  readonly broker: Configs;
+  readonly cluster: Configs;
+}
+
+export const NO_CONFIGS: Configs = new Map();
+
+export const TOPIC_CONFIGS_BY_NAME: ReadonlyMap<string, TopicConfig> = new Map(
+  TOPIC_CONFIGS.map((config) => [config.name, config]),
+);
+
+/** The dynamic configs of brokers that set a default for topics. */
+export const DEFAULT_NAMES: ReadonlySet<string> = new Set(
+  TOPIC_CONFIGS.flatMap(({ synonyms }) => synonyms[0]?.name ?? []),
+);
+
+export function limitsConfigs({ bounds }: TopicPolicy): boolean {
+  return bounds.some(({ name }) => TOPIC_CONFIGS_BY_NAME.has(name));
+}
+
+/** A form in which equal values have equal texts. Error code: INVALID_CONFIG. */
+export function canonicalValue(config: TopicConfig, text: string): string | Refusal {
+  const { name, type } = config;
+  // Brokers accept any negative retention.
+  const isRetention = name.startsWith("retention.");
+  const value = parseConfig(isRetention ? { name, type, default: null } : config, text);
+  if (value instanceof Refusal) return value;
+  if (isRetention && Number(value) < 0) return "-1";
+  return configText(typeof value === "object" ? value.toSorted() : value);
+}
+
+/** Null if the file of the broker decides, which no controller can see. */
+function knownValue(name: string, { topic, broker, cluster }: Layers): string | null {
+  const config = present(TOPIC_CONFIGS_BY_NAME.get(name), "A policy names known configs");
+  const synonym = config.synonyms[0]?.name;
+  const defaults =
+    synonym === undefined ? [config.default] : [broker.get(synonym), cluster.get(synonym)];
+  for (const text of [topic.get(name), ...defaults]) {
+    const value = typeof text === "string" ? canonicalValue(config, text) : null;
+    // A broker ignores an invalid dynamic config.
+    if (typeof value === "string") return value;
+  }
+  return null;
+}
+
+/** Why a change can discard messages, or null. An unknown value counts as the safest one before, and as the worst one after. */
+export function discardProblem(before: Layers, after: Layers): string | null {
+  const values = (name: string) => [knownValue(name, before), knownValue(name, after)] as const;
+  const problem = (name: string): string => {
+    const [from, to] = values(name).map((text) =>
+      text === null ? "the unknown value in the brokers' files" : valueText(name, text),
+    );
+    return `changing ${name} from ${from} to ${to} can discard messages`;
+  };
+  const [oldCleanup, cleanup] = values("cleanup.policy");
+  const willDo = (method: string) => cleanup?.includes(method) ?? true;
+  const isAdded = (method: string) => willDo(method) && !oldCleanup?.includes(method);
+  if (oldCleanup !== cleanup && ["compact", "delete"].some(isAdded))
+    return problem("cleanup.policy");
+  for (const name of willDo("delete") ? ["retention.ms", "retention.bytes"] : []) {
+    const [from, to] = values(name);
+    if (from !== to && magnitude(name, to ?? "0") < magnitude(name, from ?? "-1"))
+      return problem(name);
+  }
+  // Kafka disables tiered storage only together with the deletion of the remote segments (KIP-950).
+  const [wasRemote, isRemote] = values("remote.storage.enable");
+  return wasRemote === "true" && isRemote !== "true" ? problem("remote.storage.enable") : null;
+}
+
+/** The configs of a view, with the changes that a request has made so far. */
+export class ConfigValues {
+  readonly #view: MetadataView;
+  readonly #changed = new SeededMap<string, Configs>();
+  readonly #fileDefaults = once(() => staticTopicDefaults(this.#view.node.properties));
+  #brokerNames: string[] | null = null;
+
+  constructor(view: MetadataView) {
+    this.#view = view;
+  }
+
+  of(type: typeof ConfigResource.TOPIC | typeof ConfigResource.BROKER, name: string): Configs {
+    return this.#changed.get(`${type}/${name}`) ?? this.#view.configs(type, name);
+  }
+
+  set(type: number, name: string, configs: Configs): void {
+    this.#changed.set(`${type}/${name}`, configs);
+    if (type === ConfigResource.BROKER && name !== "") this.#brokerNames?.push(name);
+  }
+
+  /** The layers on a broker without defaults of its own, and on each broker with some. A replica can move to any of them. */
+  *findingLayers(topic: Configs): Steps<Layers[]> {
+    if (this.#brokerNames === null) {
+      this.#brokerNames = [];
+      for (const { brokerId } of this.#view.brokers()) {
+        const names = [...this.of(ConfigResource.BROKER, String(brokerId)).keys()];
+        if (names.some((name) => DEFAULT_NAMES.has(name))) this.#brokerNames.push(String(brokerId));
+        yield;
+      }
+    }
+    const cluster = this.of(ConfigResource.BROKER, "");
+    const own = this.#brokerNames.map((name) => this.of(ConfigResource.BROKER, name));
+    return [NO_CONFIGS, ...own].map((broker) => ({ topic, broker, cluster }));
+  }
+
+  /** The problems with the bounds on configs. `before` is null for a new topic. */
+  boundProblems({ bounds }: TopicPolicy, before: Layers | null, after: Layers): string[] {
+    return bounds.flatMap((bound) => {
+      const { name } = bound;
+      if (!TOPIC_CONFIGS_BY_NAME.has(name)) return [];
+      const old = before && this.#assumedValue(name, before);
+      return boundProblem(bound, old, this.#assumedValue(name, after)) ?? [];
+    });
+  }
+
+  /** Assumes that the files of the brokers agree with the properties of this controller, as the response to CreateTopics does. */
+  #assumedValue(name: string, layers: Layers): string {
+    const config = present(TOPIC_CONFIGS_BY_NAME.get(name), "A policy names known configs");
+    const value =
+      knownValue(name, layers) ??
+      canonicalValue(config, this.#fileDefaults().get(name) ?? config.default ?? "");
+    if (value instanceof Refusal) return "";
+    const isInherited = value === "-2" && name.startsWith("local.");
+    return isInherited ? this.#assumedValue(name.slice("local.".length), layers) : value;
+  }
+}

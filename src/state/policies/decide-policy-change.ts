@@ -1,0 +1,159 @@
+/** The requests of an operator: set and delete a policy, protect a topic, and exempt it for an hour. */
+
+import * as v from "valibot";
+import { ErrorCode } from "../../base/error-code.ts";
+import { Refusal } from "../../base/refusal.ts";
+import type { Steps } from "../../base/steps.ts";
+import type { Uuid } from "../../base/uuid.ts";
+import { listOf, shortText, withWhat } from "../../limits/call-input.ts";
+import type { NewRecord } from "../../protocol/metadata-record.ts";
+import { type Decision, responseOnly } from "../model/decision.ts";
+import type { MetadataView, TopicState } from "../model/metadata-view.ts";
+import { PATTERN_TYPES, POLICY_ACTIONS, type TopicPolicy } from "../model/topic-policy.ts";
+import {
+  type PolicySet,
+  protectionOf,
+  readingPolicies,
+  type TopicProtection,
+} from "./policy-set.ts";
+import { validatingPolicy } from "./policy-validation.ts";
+
+export const MAX_POLICIES = 1000;
+const MAX_EXEMPTIONS = 1000;
+export const EXEMPTION_MS = 3_600_000;
+
+export const POLICY_ADVICE = "Set policies when all voters run Quorate.";
+
+const POLICY = v.object({
+  name: shortText,
+  patternType: v.picklist(PATTERN_TYPES),
+  pattern: shortText,
+  action: v.picklist(POLICY_ACTIONS),
+  deletionProtection: v.boolean(),
+  bounds: listOf(
+    v.object({
+      name: shortText,
+      min: v.nullable(shortText),
+      max: v.nullable(shortText),
+      allowed: listOf(shortText),
+    }),
+  ),
+  namePrefixes: listOf(shortText),
+});
+
+export const POLICY_CHANGE = v.variant("what", [
+  withWhat("set", { policy: POLICY }),
+  withWhat("delete", { name: shortText }),
+  withWhat("protect", { topic: shortText }),
+  withWhat("unprotect", { topic: shortText }),
+]);
+
+export type PolicyChange = v.InferOutput<typeof POLICY_CHANGE>;
+
+interface PolicyContext {
+  /** The time of the quorum. */
+  readonly timeMs: number;
+  /** The start of a sentence that names the Apache voters; null without any. */
+  readonly mixedQuorum: string | null;
+}
+
+/** `set` returns the policy as it is stored, `protect` and `unprotect` the protection after the change. */
+export interface PolicyResult {
+  readonly policy?: TopicPolicy;
+  readonly protection?: TopicProtection;
+}
+
+type PolicyDecision = Decision<PolicyResult | Refusal>;
+
+/**
+ * Each change can be repeated; `unprotect` then begins a new hour. Error codes: INVALID_REQUEST, UNKNOWN_TOPIC_OR_PARTITION,
+ * POLICY_VIOLATION (mixed quorum, or too many policies or exemptions).
+ */
+export function* decidePolicyChange(
+  change: PolicyChange,
+  view: MetadataView,
+  { timeMs, mixedQuorum }: PolicyContext,
+): Steps<PolicyDecision> {
+  // Policies from before a quorum became mixed still bind its Quorate leaders, so they can be lifted.
+  if (mixedQuorum !== null && (change.what === "set" || change.what === "protect")) {
+    const message = `${mixedQuorum}, which ignore policies. ${POLICY_ADVICE}`;
+    return refused(ErrorCode.POLICY_VIOLATION, message);
+  }
+  const set = yield* readingPolicies(view);
+  if (change.what === "set") return yield* decideSet(change.policy, set);
+  if (change.what === "delete") {
+    const { name } = change;
+    if (!set.policies.some((policy) => policy.name === name)) return responseOnly({});
+    const record: NewRecord = { type: "removeTopicPolicy", version: 0, data: { name } };
+    return { records: [record], atomic: true, response: {} };
+  }
+  const topic = view.topicByName(change.topic);
+  if (topic === null) return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, null);
+  if (change.what === "protect") return yield* decideProtect(topic, set, timeMs);
+  return yield* decideUnprotect(topic, view, set, timeMs);
+}
+
+function* decideSet(requested: TopicPolicy, { policies }: PolicySet): Steps<PolicyDecision> {
+  const others = policies.filter(({ name }) => name !== requested.name);
+  if (others.length >= MAX_POLICIES) {
+    const message = `A cluster can have ${MAX_POLICIES} policies. Delete some, or select topics by prefix.`;
+    return refused(ErrorCode.POLICY_VIOLATION, message);
+  }
+  const policy = yield* validatingPolicy(requested, others);
+  if (policy instanceof Refusal) return responseOnly(policy);
+  const record: NewRecord = { type: "topicPolicy", version: 0, data: policy };
+  return { records: [record], atomic: true, response: { policy } };
+}
+
+/** The topic gets a policy of its own, also if another one protects it: that one may be deleted for other reasons. */
+function* decideProtect(topic: TopicState, set: PolicySet, timeMs: number): Steps<PolicyDecision> {
+  const name = `protect-${topic.name}`;
+  let { policyNames } = protectionOf(set, topic, timeMs);
+  const records = set.exemptions.has(topic.topicId) ? [exemptionRecord(topic.topicId, 0)] : [];
+  if (!policyNames.includes(name)) {
+    if (set.policies.some((policy) => policy.name === name)) {
+      const message = `Policy ${name} exists, and does not protect the topic. Replace it with \`quorate policy set\`, or delete it.`;
+      return refused(ErrorCode.INVALID_REQUEST, message);
+    }
+    const selection = { patternType: "LITERAL", pattern: topic.name } as const;
+    const rules = { deletionProtection: true, bounds: [], namePrefixes: [] };
+    const added = yield* decideSet({ name, ...selection, action: "block", ...rules }, set);
+    if (added.response instanceof Refusal) return added;
+    records.push(...added.records);
+    policyNames = [...policyNames, name].sort();
+  }
+  const protection = { isProtected: true, policyNames, exemptUntilMs: null };
+  return { records, atomic: true, response: { protection } };
+}
+
+/** Also removes the exemptions that have expired or whose topic is deleted, so that no periodic task has to. */
+function* decideUnprotect(
+  topic: TopicState,
+  view: MetadataView,
+  set: PolicySet,
+  timeMs: number,
+): Steps<PolicyDecision> {
+  const records: NewRecord[] = [];
+  const others = [...set.exemptions].filter(([topicId]) => topicId !== topic.topicId);
+  for (const [topicId, expirationMs] of others) {
+    if (expirationMs <= timeMs || view.topicById(topicId) === null)
+      records.push(exemptionRecord(topicId, 0));
+    yield;
+  }
+  if (others.length - records.length >= MAX_EXEMPTIONS) {
+    const message = `At most ${MAX_EXEMPTIONS} topics can be exempt at a time. Delete some of them, or change the policy.`;
+    return refused(ErrorCode.POLICY_VIOLATION, message);
+  }
+  const exemptUntilMs = Math.floor(timeMs) + EXEMPTION_MS;
+  records.push(exemptionRecord(topic.topicId, exemptUntilMs));
+  const protection = { ...protectionOf(set, topic, timeMs), isProtected: false, exemptUntilMs };
+  return { records, atomic: true, response: { protection } };
+}
+
+function exemptionRecord(topicId: Uuid, expirationMs: number): NewRecord {
+  return { type: "topicExemption", version: 0, data: { topicId, expirationMs } };
+}
+
+function refused(errorCode: number, message: string | null): PolicyDecision {
+  return responseOnly(new Refusal(errorCode, message));
+}

@@ -1,0 +1,264 @@
+/** Applies the policies to the changes of one request, and collects the violations for the log. */
+
+import { ErrorCode } from "../../base/error-code.ts";
+import { Refusal } from "../../base/refusal.ts";
+import { SeededMap } from "../../base/seeded-keys.ts";
+import { countSteps, type Steps } from "../../base/steps.ts";
+import type { Uuid } from "../../base/uuid.ts";
+import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
+import type { PolicyGuard, TopicPolicy } from "../model/topic-policy.ts";
+import { nameProblem, sizeProblem } from "./bounds.ts";
+import {
+  type Configs,
+  ConfigValues,
+  DEFAULT_NAMES,
+  discardProblem,
+  type Layers,
+  limitsConfigs,
+  NO_CONFIGS,
+} from "./config-values.ts";
+import { isInternal, type PolicySet, selectedTopics, selects } from "./policy-set.ts";
+import { hasTotal, type TopicTotals } from "./topic-totals.ts";
+
+export interface Violation {
+  readonly policy: string;
+  readonly action: TopicPolicy["action"];
+  /** Null for a total that `existing-violations.ts` reports. */
+  readonly topic: string | null;
+  /** Names the value and the bound. */
+  readonly problem: string;
+}
+
+interface CheckContext {
+  /** Must be settled for this request. */
+  readonly totals: TopicTotals;
+  /** The time of the quorum, by which exemptions expire. */
+  readonly timeMs: number;
+  /** Whether a message must not name a topic that the request does not name. */
+  isHidden(name: string): boolean;
+}
+
+interface Finding {
+  readonly topic: string;
+  readonly problem: string;
+  /** Whether an exemption of the topic lifts it. */
+  readonly isProtection?: true;
+  readonly isHidden?: boolean;
+}
+
+/** The layers of a topic on one broker, before and after a change. */
+type Transition = readonly [before: Layers | null, after: Layers];
+
+const MAX_LISTED_VIOLATIONS = 100;
+/** If a change of defaults affects neither of these topics, it affects none. */
+const MOST_EXPOSED: readonly Configs[] = [NO_CONFIGS, new Map([["cleanup.policy", "delete"]])];
+
+export class PolicyCheck implements PolicyGuard {
+  /** The first ones of the request. */
+  readonly violations: Violation[] = [];
+  readonly counts = { block: 0, warn: 0 };
+  readonly #view: MetadataView;
+  readonly #set: PolicySet;
+  readonly #context: CheckContext;
+  readonly #configs: ConfigValues;
+  /** The partitions of a topic mostly have the same change, which counts once. */
+  readonly #factorResults = new SeededMap<string, Refusal | null>();
+
+  constructor(view: MetadataView, set: PolicySet, context: CheckContext) {
+    this.#view = view;
+    this.#set = set;
+    this.#context = context;
+    this.#configs = new ConfigValues(view);
+  }
+
+  *checkingCreation(
+    ...[topic, { partitions, replicationFactor }, configs]: Parameters<
+      PolicyGuard["checkingCreation"]
+    >
+  ): Steps<Refusal | null> {
+    if (isInternal(topic)) return null;
+    const check = this;
+    return yield* this.#judging(this.#selecting(topic), function* (policy) {
+      const size = yield* check.#findingSizeProblem(policy, null, partitions);
+      const problem =
+        nameProblem(policy, topic) ??
+        sizeProblem(policy, "replication_factor", null, replicationFactor) ??
+        size;
+      if (problem !== null) return { topic, problem };
+      if (!limitsConfigs(policy)) return null;
+      const layers = yield* check.#configs.findingLayers(configs);
+      const transitions = layers.map((after) => [null, after] as const);
+      return yield* check.#comparing(policy, topic, transitions, false);
+    });
+  }
+
+  *checkingPartitions(topic: string, before: number, after: number): Steps<Refusal | null> {
+    if (isInternal(topic)) return null;
+    const check = this;
+    return yield* this.#judging(this.#selecting(topic), function* (policy) {
+      const problem = yield* check.#findingSizeProblem(policy, before, after);
+      return problem === null ? null : { topic, problem };
+    });
+  }
+
+  *checkingFactor(topic: string, before: number, after: number): Steps<Refusal | null> {
+    if (before === after) return null;
+    const key = `${topic}/${before}/${after}`;
+    const known = this.#factorResults.get(key);
+    if (known !== undefined) return known;
+    const refusal = yield* this.#judging(this.#selecting(topic), function* (policy) {
+      yield;
+      const problem = sizeProblem(policy, "replication_factor", before, after);
+      return problem === null ? null : { topic, problem };
+    });
+    this.#factorResults.set(key, refusal);
+    return refusal;
+  }
+
+  checkingDeletion(topic: string, topicId: Uuid): Steps<Refusal | null> {
+    const protecting = this.#selecting(topic).filter((one) => this.#protects(one, topicId));
+    return this.#judging(protecting, function* () {
+      yield;
+      return { topic, problem: "deleting it discards all its messages", isProtection: true };
+    });
+  }
+
+  *checkingConfigs(
+    ...[{ resourceType: type, resourceName: name }, changes]: Parameters<
+      PolicyGuard["checkingConfigs"]
+    >
+  ): Steps<Refusal | null> {
+    const isTopic = type === ConfigResource.TOPIC;
+    const setsDefault =
+      type === ConfigResource.BROKER &&
+      changes.some((change) => DEFAULT_NAMES.has(change.name)) &&
+      (name === "" || String(this.#view.broker(Number(name))?.brokerId) === name);
+    if (!isTopic && !setsDefault) return null;
+    const before = this.#configs.of(type, name);
+    const after = new SeededMap(before);
+    for (const change of changes) {
+      if (change.value === null) after.delete(change.name);
+      else after.set(change.name, change.value);
+    }
+    const refusal = isTopic
+      ? yield* this.#checkingTopicConfigs(name, before, after)
+      : yield* this.#checkingDefaults(name, before, after);
+    if (refusal === null) this.#configs.set(type, name, after);
+    return refusal;
+  }
+
+  onResized(name: string, before: number, after: number): void {
+    this.#context.totals.assume(name, before, after);
+  }
+
+  *#checkingTopicConfigs(name: string, before: Configs, topic: Configs): Steps<Refusal | null> {
+    const layers = yield* this.#configs.findingLayers(before);
+    const transitions = layers.map((old) => [old, { ...old, topic }] as const);
+    const topicId = this.#view.topicByName(name)?.topicId ?? "";
+    return yield* this.#judging(this.#selecting(name), (policy) =>
+      this.#comparing(policy, name, transitions, this.#protects(policy, topicId)),
+    );
+  }
+
+  /** Finds the first topic of each policy that a change of the defaults of one broker, or of all, affects. */
+  *#checkingDefaults(broker: string, before: Configs, after: Configs): Steps<Refusal | null> {
+    const all = yield* this.#configs.findingLayers(NO_CONFIGS);
+    const layers = broker === "" ? all : all.slice(0, 1).map((one) => ({ ...one, broker: before }));
+    const changed = broker === "" ? { cluster: after } : { broker: after };
+    const transitionsOf = (topic: Configs): Transition[] =>
+      layers.map((old) => [
+        { ...old, topic },
+        { ...old, ...changed, topic },
+      ]);
+    const check = this;
+    return yield* this.#judging(this.#set.policies, function* (policy) {
+      let mayAffect = false;
+      for (const transitions of MOST_EXPOSED.map(transitionsOf)) {
+        const found = yield* check.#comparing(policy, "", transitions, policy.deletionProtection);
+        mayAffect ||= found !== null;
+      }
+      for (const topic of mayAffect ? selectedTopics(check.#view, policy) : []) {
+        if (topic === null) {
+          yield;
+          continue;
+        }
+        const { name, topicId } = topic;
+        const transitions = transitionsOf(check.#configs.of(ConfigResource.TOPIC, name));
+        const isProtected = check.#protects(policy, topicId);
+        const found = yield* check.#comparing(policy, name, transitions, isProtected);
+        if (found !== null) return { ...found, isHidden: check.#context.isHidden(name) };
+      }
+      return null;
+    });
+  }
+
+  *#comparing(
+    policy: TopicPolicy,
+    topic: string,
+    transitions: readonly Transition[],
+    isProtected: boolean,
+  ): Steps<Finding | null> {
+    yield;
+    for (const [before, after] of isProtected || limitsConfigs(policy) ? transitions : []) {
+      yield* countSteps(policy.bounds.length + 1);
+      const [problem] = this.#configs.boundProblems(policy, before, after);
+      if (problem !== undefined) return { topic, problem };
+      const discard = isProtected && before !== null ? discardProblem(before, after) : null;
+      if (discard !== null) return { topic, problem: discard, isProtection: true };
+    }
+    return null;
+  }
+
+  /** For the partitions of a topic, and for the totals. `before` is null for a new topic. */
+  *#findingSizeProblem(
+    policy: TopicPolicy,
+    before: number | null,
+    after: number,
+  ): Steps<string | null> {
+    yield;
+    const own = sizeProblem(policy, "partitions", before, after);
+    if (!hasTotal(policy)) return own;
+    const { topics, partitions } = yield* this.#context.totals.counting(this.#view, policy);
+    return (
+      own ??
+      sizeProblem(policy, "max_topics", topics, before === null ? topics + 1 : topics) ??
+      sizeProblem(policy, "max_partitions", partitions, partitions + after - (before ?? 0))
+    );
+  }
+
+  #selecting(topic: string): TopicPolicy[] {
+    return this.#set.policies.filter((policy) => selects(policy, topic));
+  }
+
+  #protects({ deletionProtection }: TopicPolicy, topicId: Uuid): boolean {
+    return deletionProtection && (this.#set.exemptions.get(topicId) ?? 0) <= this.#context.timeMs;
+  }
+
+  /** The first blocking policy with a finding refuses. Only a change that none of them refuses gets warnings. */
+  *#judging(
+    policies: readonly TopicPolicy[],
+    find: (policy: TopicPolicy) => Steps<Finding | null>,
+  ): Steps<Refusal | null> {
+    for (const action of ["block", "warn"] as const) {
+      for (const policy of policies) {
+        const finding = policy.action === action ? yield* find(policy) : null;
+        if (finding === null) continue;
+        const { topic, problem } = finding;
+        this.counts[action] += 1;
+        if (this.violations.length < MAX_LISTED_VIOLATIONS)
+          this.violations.push({ policy: policy.name, action, topic, problem });
+        if (action === "block") return refusalOf(policy.name, finding);
+      }
+    }
+    return null;
+  }
+}
+
+function refusalOf(policy: string, finding: Finding): Refusal {
+  const { problem, isProtection, isHidden } = finding;
+  const topic = isHidden ? "<hidden>" : finding.topic;
+  const message = isProtection
+    ? `Policy ${policy} protects topic ${topic}: ${problem}. To allow this for an hour, run \`quorate topic unprotect ${topic}\`.`
+    : `Policy ${policy} limits topic ${topic}: ${problem}. To allow this, replace the policy with \`quorate policy set\`, or run \`quorate policy delete ${policy}\`.`;
+  return new Refusal(ErrorCode.POLICY_VIOLATION, message);
+}

@@ -1,0 +1,87 @@
+/** All policies and exemptions of a view, and the topics that a policy selects. */
+
+import type { Steps } from "../../base/steps.ts";
+import type { Uuid } from "../../base/uuid.ts";
+import type { MetadataView, TopicState, ViewCache } from "../model/metadata-view.ts";
+import { ALL_NAMES, INTERNAL_TOPICS } from "../model/topic-name.ts";
+import type { TopicPolicy } from "../model/topic-policy.ts";
+
+export interface PolicySet {
+  /** In name order. */
+  readonly policies: readonly TopicPolicy[];
+  /** The expiration of each exemption in ms, by topic id. It may have passed. */
+  readonly exemptions: ReadonlyMap<Uuid, number>;
+}
+
+export type Selection = Pick<TopicPolicy, "patternType" | "pattern">;
+
+const POLICIES: ViewCache<{ set: PolicySet | null }> = {
+  group: "policies",
+  create: () => ({ set: null }),
+};
+
+/** Reads the rows only after one of them has changed. */
+export function* readingPolicies(view: MetadataView): Steps<PolicySet> {
+  const cached = view.cached(POLICIES);
+  if (cached.set !== null) return cached.set;
+  const policies: TopicPolicy[] = [];
+  const exemptions = new Map<Uuid, number>();
+  for (const row of view.searchPolicies()) {
+    if (row !== null && "topicId" in row) exemptions.set(row.topicId, row.expirationMs);
+    else if (row !== null) policies.push(row);
+    yield;
+  }
+  cached.set = { policies, exemptions };
+  return cached.set;
+}
+
+/** True if the view is known to have no policy, without a read. */
+export function lacksPolicies(view: MetadataView): boolean {
+  return view.cached(POLICIES).set?.policies.length === 0;
+}
+
+export function selects({ patternType, pattern }: Selection, name: string): boolean {
+  return patternType === "LITERAL" ? name === pattern : name.startsWith(pattern);
+}
+
+/** The selected topics after a name, in order, with null where the caller can pause. */
+export function selectedTopics(
+  view: MetadataView,
+  { patternType, pattern }: Selection,
+  afterName = "",
+): Iterable<TopicState | null> {
+  // No character of a name sorts before the space.
+  const end = pattern + (patternType === "LITERAL" ? " " : ALL_NAMES.end);
+  return view.searchTopics(afterName, { start: pattern, end });
+}
+
+/**
+ * Brokers create these topics when they first need them, and cannot work without them. No policy limits their creation or their
+ * partitions, and no total includes them.
+ */
+export function isInternal(name: string): boolean {
+  return INTERNAL_TOPICS.includes(name) || name === "__remote_log_metadata";
+}
+
+export interface TopicProtection {
+  readonly isProtected: boolean;
+  /** The blocking policies with deletion protection that select the topic. */
+  readonly policyNames: readonly string[];
+  /** Null without a current exemption. */
+  readonly exemptUntilMs: number | null;
+}
+
+/** `timeMs` is the time of the quorum. */
+export function protectionOf(
+  { policies, exemptions }: PolicySet,
+  { name, topicId }: TopicState,
+  timeMs: number,
+): TopicProtection {
+  const policyNames = policies
+    .filter((one) => one.deletionProtection && one.action === "block" && selects(one, name))
+    .map((one) => one.name);
+  const expirationMs = exemptions.get(topicId) ?? 0;
+  const exemptUntilMs = expirationMs > timeMs ? expirationMs : null;
+  const isProtected = policyNames.length > 0 && exemptUntilMs === null;
+  return { isProtected, policyNames, exemptUntilMs };
+}

@@ -1,0 +1,124 @@
+/** Rejects policies that are invalid, or that no topic could satisfy. */
+
+import { ErrorCode } from "../../base/error-code.ts";
+import { Refusal } from "../../base/refusal.ts";
+import type { Steps } from "../../base/steps.ts";
+import { hasLegalCharacters } from "../model/topic-name.ts";
+import { type PolicyBound, SIZE_BOUNDS, type TopicPolicy } from "../model/topic-policy.ts";
+import { boundOf, boundProblem, rangeOf } from "./bounds.ts";
+import { canonicalValue, TOPIC_CONFIGS_BY_NAME } from "./config-values.ts";
+import { type Selection, selects } from "./policy-set.ts";
+
+/** Leaves room for a prefix before the longest name of a topic. */
+export const MAX_POLICY_NAME_LENGTH = 260;
+/** All policies are kept in memory. */
+const MAX_POLICY_LENGTH = 4000;
+
+/** Returns the policy with its values in their canonical form. `others` are the further policies. Error code: INVALID_REQUEST. */
+export function* validatingPolicy(
+  requested: TopicPolicy,
+  others: readonly TopicPolicy[],
+): Steps<TopicPolicy | Refusal> {
+  const invalid = (problem: string) =>
+    new Refusal(ErrorCode.INVALID_REQUEST, `Invalid policy: ${problem}.`);
+  const formProblem = problemOfForm(requested);
+  if (formProblem !== null) return invalid(formProblem);
+  const bounds: PolicyBound[] = [];
+  for (const bound of requested.bounds) {
+    const canonical = canonicalBound(bound);
+    if (typeof canonical === "string") return invalid(canonical);
+    if (bounds.some(({ name }) => name === bound.name))
+      return invalid(`${bound.name} has more than one bound`);
+    bounds.push(canonical);
+  }
+  const policy = { ...requested, bounds };
+  const own = contradiction(policy, policy);
+  if (own !== null) return invalid(own);
+  // A warning cannot prevent anything, and may announce the policy that replaces a blocking one.
+  for (const other of policy.action === "block" ? others : []) {
+    yield;
+    if (other.action !== "block" || !overlap(policy, other)) continue;
+    const problem = contradiction(policy, other) ?? contradiction(other, policy);
+    if (problem !== null)
+      return invalid(`policy ${other.name} applies to the same topics, and with it ${problem}`);
+  }
+  return policy;
+}
+
+function problemOfForm(policy: TopicPolicy): string | null {
+  const { name, patternType, pattern, namePrefixes, bounds } = policy;
+  if (!/^[a-zA-Z0-9][\w.-]*$/.test(name) || name.length > MAX_POLICY_NAME_LENGTH)
+    return `its name must have at most ${MAX_POLICY_NAME_LENGTH} letters, digits, '.', '_' and '-', and begin with a letter or digit`;
+  if (JSON.stringify(policy).length > MAX_POLICY_LENGTH)
+    return `it has more than ${MAX_POLICY_LENGTH} characters. Divide it into several`;
+  const selectsAll = patternType === "PREFIXED" && pattern === "";
+  const names = selectsAll ? namePrefixes : [pattern, ...namePrefixes];
+  const illegal = names.find((one) => !hasLegalCharacters(one));
+  if (illegal !== undefined)
+    return `no topic can be named or begin with '${illegal}'. Use letters, digits, '.', '_' and '-', or the empty prefix to select all topics`;
+  if (namePrefixes.length > 0 && !namePrefixes.some((one) => overlap(policy, prefixed(one))))
+    return "no selected topic can begin with one of its name prefixes";
+  const hasRule = policy.deletionProtection || bounds.length + namePrefixes.length > 0;
+  return hasRule ? null : "it has no rule. Add deletion protection, a bound or a name prefix";
+}
+
+/** Returns a problem for an invalid bound. */
+function canonicalBound(bound: PolicyBound): PolicyBound | string {
+  const { name, min, max, allowed } = bound;
+  const isRange = min !== null || max !== null;
+  if (isRange === allowed.length > 0)
+    return `${name} needs either a minimum or maximum, or allowed values`;
+  if (SIZE_BOUNDS.includes(name)) {
+    const isCount = isRange && [min, max].every((text) => /^\d{1,10}$/.test(text ?? "0"));
+    return isCount ? bound : `${name} needs whole numbers`;
+  }
+  const config = TOPIC_CONFIGS_BY_NAME.get(name);
+  if (config === undefined || config.internal) return `topics have no config ${name}`;
+  if (isRange && !["INT", "LONG", "DOUBLE"].includes(config.type))
+    return `${name} is no number, so it needs allowed values`;
+  const values: (string | null)[] = [];
+  for (const text of [min, max, ...allowed]) {
+    const value = text === null ? null : canonicalValue(config, text);
+    if (value instanceof Refusal) return `${value.message}`.replace(/\.$/, "");
+    values.push(value);
+  }
+  const [least = null, most = null, ...choices] = values;
+  return { name, min: least, max: most, allowed: choices.filter((one) => one !== null) };
+}
+
+/** Pairs of bounds of which the first value cannot exceed the second in a usable topic. */
+const AT_MOST = [
+  ["partitions", "max_partitions"],
+  ["min.insync.replicas", "replication_factor"],
+] as const;
+
+/** Why no topic can satisfy both policies, which may be the same one; null if one can. */
+function contradiction(first: TopicPolicy, second: TopicPolicy): string | null {
+  for (const bound of first.bounds) {
+    const other = boundOf(second, bound.name);
+    if (other === undefined) continue;
+    const isPossible =
+      bound.allowed.length > 0
+        ? bound.allowed.some((value) => boundProblem(other, null, value) === null)
+        : rangeOf(bound).min <= rangeOf(other).max;
+    if (!isPossible) return `no value of ${bound.name} is allowed`;
+  }
+  for (const [lower, upper] of AT_MOST) {
+    const min = boundOf(first, lower)?.min;
+    const max = boundOf(second, upper)?.max;
+    if (Number(min ?? 0) > Number(max ?? Infinity))
+      return `the minimum of ${min} for ${lower} is above the maximum of ${max} for ${upper}`;
+  }
+  const [some, others] = [first.namePrefixes.map(prefixed), second.namePrefixes.map(prefixed)];
+  if (some.length === 0 || others.length === 0) return null;
+  const isPossible = some.some((one) => others.some((other) => overlap(one, other)));
+  return isPossible ? null : "no name is allowed";
+}
+
+function prefixed(pattern: string): Selection {
+  return { patternType: "PREFIXED", pattern };
+}
+
+function overlap(first: Selection, second: Selection): boolean {
+  return selects(first, second.pattern) || selects(second, first.pattern);
+}

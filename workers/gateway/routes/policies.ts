@@ -1,0 +1,315 @@
+/** Routes that set, list, delete and check topic policies, and that protect and exempt a topic. */
+
+import * as v from "valibot";
+import { present } from "../../../src/base/assert.ts";
+import {
+  PATTERN_TYPES,
+  POLICY_ACTIONS,
+  type PolicyBound,
+  SIZE_BOUNDS,
+  type TopicPolicy,
+} from "../../../src/state/model/topic-policy.ts";
+import { boundOf } from "../../../src/state/policies/bounds.ts";
+import { POLICY_ADVICE } from "../../../src/state/policies/decide-policy-change.ts";
+import {
+  MAX_REPORTED_VIOLATIONS,
+  totalViolations,
+} from "../../../src/state/policies/existing-violations.ts";
+import type { Violation } from "../../../src/state/policies/policy-check.ts";
+import type { TopicProtection } from "../../../src/state/policies/policy-set.ts";
+import { MAX_POLICY_NAME_LENGTH } from "../../../src/state/policies/policy-validation.ts";
+import type { Total } from "../../../src/state/policies/topic-totals.ts";
+import { kafkaError, notFound } from "../http/kafka-error.ts";
+import { CLUSTER } from "../routing/cluster-path.ts";
+import { boolean, fields, int32, listOf, oneOf, text } from "../routing/input.ts";
+import {
+  consistencyQuery,
+  pageOf,
+  pageQuery,
+  requireTopicName,
+  topicName,
+} from "../routing/parameters.ts";
+import type { Links } from "../routing/presentation.ts";
+import {
+  ALTER_CLUSTER,
+  DESCRIBE_CLUSTER,
+  READ_CLUSTER,
+  type Route,
+  route,
+  UNKNOWN_TOPIC,
+} from "../routing/route.ts";
+import { POLICY_SCHEMAS, policyField } from "../schemas/policy-schemas.ts";
+import { onTopicOfPath, TOPIC } from "./topics.ts";
+
+const POLICIES = `${CLUSTER}/policies`;
+const policyName = v.pipe(text(MAX_POLICY_NAME_LENGTH), v.description("The name of the policy."));
+
+const CHANGE = {
+  tag: "Policies",
+  permission: ALTER_CLUSTER,
+  followerAdvice: POLICY_ADVICE,
+  noIdempotencyReason: "it is safe to repeat.",
+} as const;
+
+function policyJson(links: Links, policy: TopicPolicy) {
+  const rangeOf = (name: string) => {
+    const bound = boundOf(policy, name);
+    const count = (end: string | null) => (end === null ? undefined : Number(end));
+    return bound && { min: count(bound.min), max: count(bound.max) };
+  };
+  return {
+    ...links.item("KafkaPolicy", [["policies", policy.name]]),
+    policy_name: policy.name,
+    pattern_type: policy.patternType,
+    pattern: policy.pattern,
+    action: policy.action,
+    deletion_protection: policy.deletionProtection,
+    partitions: rangeOf("partitions"),
+    replication_factor: rangeOf("replication_factor"),
+    configs: policy.bounds
+      .filter(({ name }) => !SIZE_BOUNDS.includes(name))
+      .map((bound) => ({ ...bound, min: bound.min ?? undefined, max: bound.max ?? undefined })),
+    max_topics: rangeOf("max_topics")?.max,
+    max_partitions: rangeOf("max_partitions")?.max,
+    name_prefixes: policy.namePrefixes,
+  };
+}
+
+const list = route({
+  method: "GET",
+  path: POLICIES,
+  operationId: "listPolicies",
+  client: "policies.list",
+  tag: "Policies",
+  summary: "List topic policies",
+  description: "In name order.",
+  query: { ...pageQuery(1000), ...consistencyQuery },
+  responses: {
+    200: { description: "A page of policies.", schema: POLICY_SCHEMAS.KafkaPolicyList },
+  },
+  permission: DESCRIBE_CLUSTER,
+  async handle(call) {
+    const read = { what: "policies", page: pageOf(call.query) } as const;
+    const { policies, next } = await call.quorumClient.read(read);
+    const data = policies.map((policy) => policyJson(call.links, policy));
+    return call.ok(call.links.list("KafkaPolicyList", [], "policies", data, call.nextLink(next)));
+  },
+});
+
+const range = <S extends v.GenericSchema>(end: S) => ({
+  min: v.optional(policyField("min", end)),
+  max: v.optional(policyField("max", end)),
+});
+const configBound = fields({
+  name: v.pipe(
+    text(249),
+    v.check((name) => !SIZE_BOUNDS.includes(name), "must be the name of a topic config"),
+  ),
+  ...range(text(249)),
+  allowed: v.optional(policyField("allowed", listOf(text(249))), []),
+});
+
+interface RequestedBound {
+  readonly min?: number | string | undefined;
+  readonly max?: number | string | undefined;
+  readonly allowed?: readonly string[];
+}
+
+function boundsFrom(name: string, requested: RequestedBound | undefined): PolicyBound[] {
+  if (requested === undefined) return [];
+  const { min, max, allowed = [] } = requested;
+  return [{ name, min: min?.toString() ?? null, max: max?.toString() ?? null, allowed }];
+}
+
+const set = route({
+  ...CHANGE,
+  method: "PUT",
+  path: `${POLICIES}/{policy_name}`,
+  operationId: "setPolicy",
+  client: "policies.set",
+  summary: "Add or replace a topic policy",
+  description:
+    "Every policy that selects a topic applies to it, for all clients including superusers. Existing topics stay as they are.",
+  params: { policy_name: policyName },
+  body: fields({
+    pattern_type: policyField("pattern_type", oneOf(PATTERN_TYPES)),
+    pattern: policyField("pattern", text(249)),
+    action: v.optional(policyField("action", oneOf(POLICY_ACTIONS)), "block"),
+    deletion_protection: v.optional(policyField("deletion_protection", boolean), false),
+    partitions: v.optional(policyField("partitions", fields(range(int32)))),
+    replication_factor: v.optional(policyField("replication_factor", fields(range(int32)))),
+    configs: v.optional(policyField("configs", listOf(configBound)), []),
+    max_topics: v.optional(policyField("max_topics", int32)),
+    max_partitions: v.optional(policyField("max_partitions", int32)),
+    name_prefixes: v.optional(policyField("name_prefixes", listOf(text(249))), []),
+  }),
+  responses: { 200: { description: "The policy.", schema: POLICY_SCHEMAS.KafkaPolicy } },
+  errors: {
+    40002:
+      "The policy is invalid or contradicts another one, there are too many policies, or the quorum has Apache voters.",
+  },
+  async handle(call) {
+    const { body } = call;
+    const total = (max: number | undefined) => (max === undefined ? undefined : { max });
+    const requested = {
+      name: call.params.policy_name,
+      patternType: body.pattern_type,
+      pattern: body.pattern,
+      action: body.action,
+      deletionProtection: body.deletion_protection,
+      bounds: [
+        ...boundsFrom("partitions", body.partitions),
+        ...boundsFrom("replication_factor", body.replication_factor),
+        ...boundsFrom("max_topics", total(body.max_topics)),
+        ...boundsFrom("max_partitions", total(body.max_partitions)),
+        ...body.configs.flatMap((bound) => boundsFrom(bound.name, bound)),
+      ],
+      namePrefixes: body.name_prefixes,
+    };
+    const change = { what: "set", policy: requested } as const;
+    const { policy } = await call.quorumClient.call("change-policy", { change });
+    return call.ok(policyJson(call.links, present(policy, "The reply has the policy")));
+  },
+});
+
+const remove = route({
+  ...CHANGE,
+  method: "DELETE",
+  path: `${POLICIES}/{policy_name}`,
+  operationId: "deletePolicy",
+  client: "policies.delete",
+  summary: "Delete a topic policy",
+  params: { policy_name: policyName },
+  responses: { 204: { description: "The policy is deleted, or did not exist.", schema: null } },
+  async handle(call) {
+    const change = { what: "delete", name: call.params.policy_name } as const;
+    await call.quorumClient.call("change-policy", { change });
+    return call.nothing();
+  },
+});
+
+const check = route({
+  method: "GET",
+  path: `${CLUSTER}/policy-check`,
+  operationId: "checkPolicies",
+  client: "policies.check",
+  tag: "Policies",
+  summary: "Find the existing violations of topic policies",
+  query: { policy_name: v.optional(v.pipe(policyName, v.description("Check only this policy."))) },
+  responses: { 200: { description: "The result.", schema: POLICY_SCHEMAS.KafkaPolicyCheck } },
+  errors: { 404: "The policy does not exist." },
+  permission: READ_CLUSTER,
+  async handle(call) {
+    const { policy_name: name = null } = call.query;
+    const violations: Violation[] = [];
+    const totals: Total[] = [];
+    let count = 0;
+    const first = { what: "policy-violations", policyName: name, from: null } as const;
+    for await (const part of call.quorumClient.survey(first)) {
+      if (name !== null && part.totals.length === 0)
+        throw notFound(`Policy ${name} cannot be found.`);
+      for (const [index, { topics, partitions }] of part.totals.entries()) {
+        const sum = totals[index] ?? { topics: 0, partitions: 0 };
+        totals[index] = { topics: sum.topics + topics, partitions: sum.partitions + partitions };
+      }
+      const ofTotals = part.policies.flatMap((policy, index) =>
+        totalViolations(policy, present(totals[index], "Each policy has totals")),
+      );
+      count += ofTotals.length + part.violationCount;
+      violations.unshift(...ofTotals);
+      violations.push(...part.violations);
+      violations.splice(MAX_REPORTED_VIOLATIONS);
+    }
+    return call.ok({
+      ...call.links.singleton("KafkaPolicyCheck", "policy-check"),
+      violation_count: count,
+      violations: violations.map(({ policy, action, topic, problem }) => ({
+        policy_name: policy,
+        action,
+        topic_name: topic,
+        problem,
+      })),
+    });
+  },
+});
+
+const PROTECTION = {
+  path: `${TOPIC}/protection`,
+  params: { topic_name: topicName },
+  responses: {
+    200: { description: "The protection.", schema: POLICY_SCHEMAS.KafkaTopicProtection },
+  },
+} as const;
+
+function protectionJson(links: Links, topic: string, protection?: TopicProtection | null) {
+  if (!protection) throw kafkaError("UNKNOWN_TOPIC_OR_PARTITION", null);
+  return {
+    ...links.singleton("KafkaTopicProtection", `topics/${topic}/protection`),
+    topic_name: topic,
+    is_protected: protection.isProtected,
+    policy_names: protection.policyNames,
+    exempt_until_timestamp_ms: protection.exemptUntilMs,
+  };
+}
+
+const getProtection = route({
+  ...PROTECTION,
+  method: "GET",
+  operationId: "getTopicProtection",
+  client: "topics.getProtection",
+  tag: "Policies",
+  summary: "Tell whether a topic is protected",
+  query: consistencyQuery,
+  errors: UNKNOWN_TOPIC,
+  permission: { operation: "DESCRIBE", resourceType: "TOPIC", resource: onTopicOfPath },
+  async handle(call) {
+    const name = requireTopicName(call.params.topic_name);
+    const { protection } = await call.quorumClient.read({ what: "topic-protection", name });
+    return call.ok(protectionJson(call.links, name, protection));
+  },
+});
+
+function protectionChange(
+  what: "protect" | "unprotect",
+  texts: Pick<Route, "method" | "summary"> & { description: string; refusal: string },
+): Route {
+  const { refusal, ...declaration } = texts;
+  return route({
+    ...CHANGE,
+    ...PROTECTION,
+    ...declaration,
+    operationId: `${what}Topic`,
+    client: `topics.${what}`,
+    errors: { ...UNKNOWN_TOPIC, 40002: refusal },
+    async handle(call) {
+      const topic = requireTopicName(call.params.topic_name);
+      const reply = await call.quorumClient.call("change-policy", { change: { what, topic } });
+      return call.ok(protectionJson(call.links, topic, reply.protection));
+    },
+  });
+}
+
+const protect = protectionChange("protect", {
+  method: "PUT",
+  summary: "Protect a topic from deletion, and from configs that discard its messages",
+  description: "Adds the policy protect-{topic_name}, and ends an exemption of the topic.",
+  refusal:
+    "Another policy has that name, there are too many policies, or the quorum has Apache voters.",
+});
+
+const unprotect = protectionChange("unprotect", {
+  method: "DELETE",
+  summary: "Exempt a topic from deletion protection for an hour",
+  description: "The policies stay, and their bounds still apply.",
+  refusal: "Too many topics are exempt.",
+});
+
+export const policyRoutes: readonly Route[] = [
+  list,
+  set,
+  remove,
+  check,
+  getProtection,
+  protect,
+  unprotect,
+];
