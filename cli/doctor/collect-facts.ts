@@ -62,7 +62,6 @@ export async function collectFacts(gateway: Gateway, sources: Sources): Promise<
       quorum.stall === null
         ? await readPartitions(client).catch(missingOf)
         : new Missing("The partitions cannot be checked, because there is no active controller."),
-    unprotectedTopics: quorum.stall === null ? await readUnprotectedTopics(client) : null,
     certificates: {
       found: certificates.flatMap(({ found }) => found),
       controllerIds: certificates.flatMap(({ controllerIds }) => controllerIds),
@@ -114,23 +113,25 @@ async function readQuorum(client: QuorateClient, metrics: string): Promise<Quoru
 async function readPartitions(client: QuorateClient): Promise<PartitionFacts> {
   const { value: counts } = await client.cluster.counts();
   const brokers = await client.brokers.list({ includeHeartbeatAge: true }).all();
+  const facts = { counts, brokers, unprotectedTopics: await readUnprotectedTopics(client) };
   // The counts of replicas read all partitions.
   const isComplete = counts.offline_partitions + counts.under_replicated_partitions === 0;
   if (isComplete && new Set(brokers.map(({ rack }) => rack)).size < 2)
-    return { counts, brokers, rackViolations: 0 };
+    return { ...facts, rackViolations: 0 };
   const read = await client.brokers.countReplicas().then(({ value }) => value, missingOf);
-  if (read instanceof Missing) return { counts, brokers, rackViolations: read };
-  return { counts, brokers, rackViolations: read.rack_violations, replicaCounts: read.brokers };
+  if (read instanceof Missing) return { ...facts, rackViolations: read };
+  return { ...facts, rackViolations: read.rack_violations, replicaCounts: read.brokers };
 }
 
-async function readUnprotectedTopics(client: QuorateClient): Promise<string[] | null> {
+async function readUnprotectedTopics(client: QuorateClient): Promise<string[] | undefined> {
   const names: string[] = [];
   for (const name of INTERNAL_TOPICS) {
     try {
       if (!(await client.topics.getProtection(name)).value.is_protected) names.push(name);
     } catch (error) {
-      if (!(error instanceof QuorateError)) throw error;
-      if (error.status !== 404) return null;
+      const status = error instanceof QuorateError ? error.status : null;
+      if (status === 403) return undefined;
+      if (status !== 404) throw error;
     }
   }
   return names;

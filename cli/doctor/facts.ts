@@ -68,6 +68,8 @@ export interface PartitionFacts {
   readonly replicaCounts?: KafkaReplicaCounts["brokers"];
   /** 0 with fewer than two racks. */
   readonly rackViolations: number | Missing;
+  /** The existing internal topics without deletion protection; absent if the caller may not describe them. */
+  readonly unprotectedTopics?: readonly string[] | undefined;
 }
 
 export interface Facts {
@@ -83,8 +85,6 @@ export interface Facts {
   /** Null without `--backup`. */
   readonly backupFiles: BackupFiles | Missing | null;
   readonly maxBackupAgeMs: number;
-  /** The existing internal topics without deletion protection. Null if they cannot be read. */
-  readonly unprotectedTopics: readonly string[] | null;
 }
 
 /** The input of the checks that need the measurements. */

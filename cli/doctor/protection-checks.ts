@@ -96,8 +96,10 @@ function backupAge(
 }
 
 /** Only a suggestion: a cluster without policies is as safe as one with Apache's controllers. */
-export function checkProtection({ unprotectedTopics: names }: Facts): Outcome {
-  if (names === null) return notApplicable("the internal topics cannot be described");
+export function checkProtection({ partitions }: Facts): Outcome {
+  if (partitions instanceof Missing) return notChecked(partitions.reason);
+  const names = partitions.unprotectedTopics;
+  if (names === undefined) return notApplicable("you may not describe the internal topics");
   const observed =
     names.length === 0
       ? "no internal topic can be deleted"

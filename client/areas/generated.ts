@@ -1145,7 +1145,7 @@ export class TopicsEndpoints extends Area {
 
   /**
    * Exempt a topic from deletion protection for an hour. The policies stay, and their bounds
-   * still apply.
+   * still apply. Changes nothing if none protects the topic.
    * @returns The protection.
    */
   unprotect(

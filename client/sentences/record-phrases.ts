@@ -159,6 +159,16 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
     (data) => `access token ${data.tokenId} was removed`,
     "access tokens were removed",
   ],
+  TOPIC_POLICY_RECORD: [(data) => `policy ${data.name} was set`, "policies were set"],
+  REMOVE_TOPIC_POLICY_RECORD: [
+    (data) => `policy ${data.name} was deleted`,
+    "policies were deleted",
+  ],
+  TOPIC_EXEMPTION_RECORD: [
+    (data, name) =>
+      `the exemption of topic ${name} from its protection ${data.expirationMs === 0 ? "ended" : "began"}`,
+    "exemptions from protection began or ended",
+  ],
 };
 
 /** The words for a group of records. A type without a phrase is called by its name. */

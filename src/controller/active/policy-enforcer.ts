@@ -2,13 +2,13 @@
 
 import type { Steps } from "../../base/steps.ts";
 import { LogThrottle } from "../../limits/log-throttle.ts";
+import { AclOperation, ResourceType } from "../../protocol/acl-vocabulary.ts";
+import type { AuthorizedAction, PrincipalAndHost } from "../../state/acls/authorizer.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
 import type { PolicyGuard } from "../../state/model/topic-policy.ts";
 import { PolicyCheck } from "../../state/policies/policy-check.ts";
 import { lacksPolicies, readingPolicies } from "../../state/policies/policy-set.ts";
 import { TopicTotals } from "../../state/policies/topic-totals.ts";
-import type { Caller } from "../authorization/caller.ts";
-import { isTopicHidden } from "../authorization/caller-topic-permissions.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
 import type { ControllerMetrics } from "../reporting/controller-metrics.ts";
 import { clipped } from "../reporting/event-lines.ts";
@@ -21,11 +21,15 @@ interface EnforcerParts {
 }
 
 interface Requester {
-  readonly caller: Caller;
+  readonly caller: PrincipalAndHost & {
+    authorize(action: AuthorizedAction, options: { readonly quiet: true }): boolean;
+  };
   readonly nowMs: number;
 }
 
 type Decide<T> = (policies: PolicyGuard | undefined) => Steps<T>;
+
+const DESCRIBE_TOPIC = { operation: AclOperation.DESCRIBE, resourceType: ResourceType.TOPIC };
 
 export class PolicyEnforcer {
   readonly #parts: EnforcerParts;
@@ -52,7 +56,8 @@ export class PolicyEnforcer {
     this.#totals ??= new TopicTotals();
     const totals = this.#totals;
     yield* totals.settling(view, set.policies);
-    const isHidden = (name: string) => isTopicHidden(caller, name);
+    const isHidden = (resourceName: string) =>
+      !caller.authorize({ ...DESCRIBE_TOPIC, resourceName }, { quiet: true });
     const check = new PolicyCheck(view, set, { totals, timeMs: clock.timeMs(nowMs), isHidden });
     const decision = yield* decide(check);
     metrics.policyViolations.block += check.counts.block;

@@ -32,15 +32,14 @@ export const policyReads = {
       return { protection: topic && protectionOf(yield* readingPolicies(view), topic, timeMs) };
     },
   }),
-  /** One part of a survey of one policy or all. Only the last part has the policies, for their totals. */
+  /** One part of a survey of one policy or all. */
   "policy-violations": metadataRead({
     input: { policyName: v.nullable(shortText), from: v.nullable(shortText) },
     permission: readAllMetadata,
     *run(view, { policyName, from }) {
       const { policies: all } = yield* readingPolicies(view);
       const policies = all.filter(({ name }) => name === (policyName ?? name));
-      const part = yield* findingViolations(view, policies, from ?? "");
-      return { ...part, policies: part.next === null ? policies : [] };
+      return yield* findingViolations(view, policies, from ?? "");
     },
   }),
 };

@@ -133,6 +133,9 @@ function* decideUnprotect(
   set: PolicySet,
   timeMs: number,
 ): Steps<PolicyDecision> {
+  const before = protectionOf(set, topic, timeMs);
+  // An exemption would also lift a protection that is set later.
+  if (before.policyNames.length === 0) return responseOnly({ protection: before });
   const records: NewRecord[] = [];
   const others = [...set.exemptions].filter(([topicId]) => topicId !== topic.topicId);
   for (const [topicId, expirationMs] of others) {
@@ -146,7 +149,7 @@ function* decideUnprotect(
   }
   const exemptUntilMs = Math.floor(timeMs) + EXEMPTION_MS;
   records.push(exemptionRecord(topic.topicId, exemptUntilMs));
-  const protection = { ...protectionOf(set, topic, timeMs), isProtected: false, exemptUntilMs };
+  const protection = { ...before, isProtected: false, exemptUntilMs };
   return { records, atomic: true, response: { protection } };
 }
 

@@ -16,6 +16,7 @@ import { encodeRecord } from "../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
 import { NO_ELECTION } from "../../../src/raft/storage/election-store.ts";
 import { runUntil } from "../../support/command.ts";
+import { OWN_RECORDS_OF_EACH_TYPE } from "../../support/own-records.ts";
 import { recordedBytes } from "../../unit/state/recorded-log.ts";
 import { CHECKPOINT, changeFile, END, SEGMENT, VOTERS } from "../transfer/kafka-files.ts";
 import {
@@ -229,6 +230,14 @@ describe("quorate migrate revert", () => {
       "This was a dry run. Stop the controller, and repeat the command with --execute.",
     ]);
     expect(filesOf(file)).toEqual(before);
+  });
+
+  test("a dry run warns that Apache ignores policies", async () => {
+    const policy = OWN_RECORDS_OF_EACH_TYPE.filter(({ type }) => type === "topicPolicy");
+    const file = await adopted({ ...SHORT, tail: [policy] });
+    expect(await revert(file, {})).toContain(
+      "Lost: topic policies (1): Apache ignores them, so protected topics can be deleted",
+    );
   });
 
   test("a repetition changes nothing", async () => {

@@ -68,6 +68,29 @@ async function startQuorum(...options: string[]) {
   return { ...session({ QUORATE_URL: url }), url, data, kafkaPort, running, client };
 }
 
+test("policies are set, listed, checked and deleted, and a topic is protected", async () => {
+  const { run, json } = await startQuorum(...DEMO);
+  await json("topic create t");
+  expect(await json("topic protect t")).toMatchObject([{ is_protected: true }]);
+  expect(await run("topic delete t --yes")).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("run `quorate topic unprotect t`"),
+  });
+  expect(await run("policy set p --prefix= --max-topics 0")).toMatchObject({ status: 64 });
+  const rules =
+    "--partitions 2.. --replication-factor 1..1 --config cleanup.policy=compact --config cleanup.policy=delete --config retention.ms=..-1";
+  await json(`policy set p --topic t ${rules}`);
+  expect((await run("policy list")).stdout).toContain(rules);
+  expect(await json("policy list")).toHaveLength(2);
+  expect(await json("policy check", [2])).toMatchObject([
+    { topic_name: "t", problem: "partitions=1 is below the minimum of 2" },
+  ]);
+  await json("policy delete p");
+  expect(await run("policy delete p")).toMatchObject({ status: 1 });
+  expect(await json("topic unprotect t")).toMatchObject([{ is_protected: false }]);
+  await json("topic delete t --yes");
+});
+
 test("topics and configs are created, changed and deleted", async () => {
   const { run, json, cwd, client } = await startQuorum(...DEMO);
   expect(await run("topic create t --dry-run")).toMatchObject({

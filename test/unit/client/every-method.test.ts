@@ -106,6 +106,19 @@ test("the client registers, lists and unregisters brokers and sends heartbeats",
   expect((await brokers.get(101)).value).toMatchObject({ host: "127.0.0.1", is_fenced: false });
 });
 
+test("the client sets, checks and deletes policies, and protects a topic", async () => {
+  const { policies, topics } = live.client;
+  await topics.create({ topic_name: "kept" });
+  await policies.set("p", { pattern_type: "LITERAL", pattern: "kept", partitions: { min: 2 } });
+  expect((await policies.check()).value.violation_count).toBe(1);
+  await topics.protect("kept");
+  expect((await topics.getProtection("kept")).value.is_protected).toBe(true);
+  await topics.unprotect("kept");
+  await topics.delete("kept");
+  for (const { policy_name } of await policies.list().all()) await policies.delete(policy_name);
+  expect(await policies.list().all()).toEqual([]);
+});
+
 test("the client creates, changes and deletes topics, and reads partitions and replicas", async () => {
   const { topics, partitions, brokers } = live.client;
   const created = await topics.create({

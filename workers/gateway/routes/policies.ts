@@ -2,6 +2,7 @@
 
 import * as v from "valibot";
 import { present } from "../../../src/base/assert.ts";
+import type { Page } from "../../../src/controller/api/api.ts";
 import {
   PATTERN_TYPES,
   POLICY_ACTIONS,
@@ -10,7 +11,7 @@ import {
   type TopicPolicy,
 } from "../../../src/state/model/topic-policy.ts";
 import { boundOf } from "../../../src/state/policies/bounds.ts";
-import { POLICY_ADVICE } from "../../../src/state/policies/decide-policy-change.ts";
+import { MAX_POLICIES, POLICY_ADVICE } from "../../../src/state/policies/decide-policy-change.ts";
 import {
   MAX_REPORTED_VIOLATIONS,
   totalViolations,
@@ -18,8 +19,8 @@ import {
 import type { Violation } from "../../../src/state/policies/policy-check.ts";
 import type { TopicProtection } from "../../../src/state/policies/policy-set.ts";
 import { MAX_POLICY_NAME_LENGTH } from "../../../src/state/policies/policy-validation.ts";
-import type { Total } from "../../../src/state/policies/topic-totals.ts";
 import { kafkaError, notFound } from "../http/kafka-error.ts";
+import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { boolean, fields, int32, listOf, oneOf, text } from "../routing/input.ts";
 import {
@@ -188,6 +189,20 @@ const remove = route({
   },
 });
 
+/** All at one offset. */
+async function readAllPolicies(quorumClient: QuorumClient): Promise<TopicPolicy[]> {
+  const all: TopicPolicy[] = [];
+  let after: string | null = null;
+  do {
+    const page: Page = { after, limit: MAX_POLICIES };
+    const { policies, next } = await quorumClient.read({ what: "policies", page });
+    quorumClient.request.pinReadOffset();
+    all.push(...policies);
+    after = next;
+  } while (after !== null);
+  return all;
+}
+
 const check = route({
   method: "GET",
   path: `${CLUSTER}/policy-check`,
@@ -201,28 +216,26 @@ const check = route({
   permission: READ_CLUSTER,
   async handle(call) {
     const { policy_name: name = null } = call.query;
-    const violations: Violation[] = [];
-    const totals: Total[] = [];
+    const all = await readAllPolicies(call.quorumClient);
+    const policies = all.filter((policy) => policy.name === (name ?? policy.name));
+    if (name !== null && policies.length === 0) throw notFound(`Policy ${name} cannot be found.`);
+    const sums = policies.map((policy) => ({ policy, topics: 0, partitions: 0 }));
+    const ofTopics: Violation[] = [];
     let count = 0;
     const first = { what: "policy-violations", policyName: name, from: null } as const;
     for await (const part of call.quorumClient.survey(first)) {
-      if (name !== null && part.totals.length === 0)
-        throw notFound(`Policy ${name} cannot be found.`);
-      for (const [index, { topics, partitions }] of part.totals.entries()) {
-        const sum = totals[index] ?? { topics: 0, partitions: 0 };
-        totals[index] = { topics: sum.topics + topics, partitions: sum.partitions + partitions };
+      for (const [index, sum] of sums.entries()) {
+        sum.topics += part.totals[index]?.topics ?? 0;
+        sum.partitions += part.totals[index]?.partitions ?? 0;
       }
-      const ofTotals = part.policies.flatMap((policy, index) =>
-        totalViolations(policy, present(totals[index], "Each policy has totals")),
-      );
-      count += ofTotals.length + part.violationCount;
-      violations.unshift(...ofTotals);
-      violations.push(...part.violations);
-      violations.splice(MAX_REPORTED_VIOLATIONS);
+      count += part.violationCount;
+      if (ofTopics.length < MAX_REPORTED_VIOLATIONS) ofTopics.push(...part.violations);
     }
+    const ofTotals = sums.flatMap((sum) => totalViolations(sum.policy, sum));
+    const violations = [...ofTotals, ...ofTopics].slice(0, MAX_REPORTED_VIOLATIONS);
     return call.ok({
       ...call.links.singleton("KafkaPolicyCheck", "policy-check"),
-      violation_count: count,
+      violation_count: ofTotals.length + count,
       violations: violations.map(({ policy, action, topic, problem }) => ({
         policy_name: policy,
         action,
@@ -300,7 +313,8 @@ const protect = protectionChange("protect", {
 const unprotect = protectionChange("unprotect", {
   method: "DELETE",
   summary: "Exempt a topic from deletion protection for an hour",
-  description: "The policies stay, and their bounds still apply.",
+  description:
+    "The policies stay, and their bounds still apply. Changes nothing if none protects the topic.",
   refusal: "Too many topics are exempt.",
 });
 

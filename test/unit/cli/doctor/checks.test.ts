@@ -26,6 +26,7 @@ const PARTITIONS = {
     { broker_id: 12, rack: "b", can_check_listeners: true },
   ],
   rackViolations: 0,
+  unprotectedTopics: [],
 };
 
 interface Changes extends Partial<Omit<Facts, "diagnostics">> {
@@ -72,7 +73,6 @@ function factsOf(changes: Changes = {}): Facts {
       controllerIds: [],
     },
     backupFiles: null,
-    unprotectedTopics: [],
     partitions: PARTITIONS,
     maxBackupAgeMs: 26 * HOUR_MS,
     ...changes,
@@ -125,7 +125,9 @@ test("a sound cluster passes every check, and each line shows what was observed"
 });
 
 test("protection is suggested for internal topics, and its absence is no warning", () => {
-  const report = reportOf(factsOf({ unprotectedTopics: ["__consumer_offsets"] }));
+  const report = reportOf(
+    factsOf({ partitions: { ...PARTITIONS, unprotectedTopics: ["__consumer_offsets"] } }),
+  );
   expect(report.status).toBe("ok");
   expect(reportLines(report)).toContain(
     "ok        protection    __consumer_offsets can be deleted; consider `quorate policy set internal --prefix __ --deletion-protection`",

@@ -108,6 +108,17 @@ const READS: RequiredAcls = {
     clusterAcl(DESCRIBE),
     OF_CLUSTER,
   ],
+  policies: [{ what: "policies", page: ALL }, clusterAcl(DESCRIBE), OF_CLUSTER],
+  "policy-violations": [
+    { what: "policy-violations", policyName: null, from: null },
+    clusterAcl(AclOperation.READ),
+    OF_CLUSTER,
+  ],
+  "topic-protection": [
+    { what: "topic-protection", name: TOPIC },
+    topicAcl(DESCRIBE, TOPIC),
+    OF_TOPIC,
+  ],
   "absent-brokers": [{ what: "absent-brokers" }, clusterAcl(DESCRIBE), OF_CLUSTER],
   "stop-risks": [
     { what: "stop-risks", brokerIds: [1, 2], absentIds: [], from: null },

@@ -3,6 +3,7 @@
 import { expect, test } from "vitest";
 import type { TokenChange } from "../../../../src/controller/api/access-tokens.ts";
 import { GATEWAY_RETENTION_MS } from "../../../../src/controller/api/idempotency.ts";
+import type { PolicyChange } from "../../../../src/state/policies/decide-policy-change.ts";
 import { committedLog, keyed } from "../http/keyed-writes.ts";
 import { ANONYMOUS, StandIns } from "./stand-ins.ts";
 
@@ -177,3 +178,23 @@ test.each(["leads", "follows"])(
     });
   },
 );
+
+test("a mixed quorum refuses new policies, and its Quorate leader enforces and lifts earlier ones", () => {
+  const cluster = new StandIns();
+  const [leader, apache] = cluster.byRole;
+  const change = (change: PolicyChange) =>
+    cluster.api(leader, { kind: "change-policy", sender: ANONYMOUS, change });
+  const remove = () =>
+    cluster.callAsPeer(leader, "deleteTopics", { topics: [{ name: "a" }], timeoutMs: 5000 });
+  for (const name of ["a", "b"]) cluster.createTopic(name, leader);
+  change({ what: "protect", topic: "a" });
+  cluster.replace([apache]);
+  expect(change({ what: "protect", topic: "b" })).toEqual({
+    kind: "refused",
+    error: "POLICY_VIOLATION",
+    message: `The quorum has Apache controllers (${apache}), which ignore policies. Set policies when all voters run Quorate.`,
+  });
+  expect(remove().responses).toMatchObject([{ errorCode: 44 }]);
+  change({ what: "delete", name: "protect-a" });
+  expect(remove().responses).toMatchObject([{ errorCode: 0 }]);
+});

@@ -111,7 +111,7 @@ test("each body that is neither JSON nor plain text is binary", () => {
 });
 
 /** These changes and reads of one resource fail only with the errors that every operation has. */
-const WITHOUT_OWN_ERRORS = ["startVerification"];
+const WITHOUT_OWN_ERRORS = ["startVerification", "deletePolicy"];
 
 test("each change and each read of one resource declares its errors", () => {
   const lacking = DEPLOYMENT_ROUTES.filter(

@@ -1,0 +1,178 @@
+/** Policies bind Kafka's tools, the Java client and Kafka Streams behind a stock broker. The tests share one cluster, in order. */
+
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import type { QuorateClient } from "../../client/quorate-client.ts";
+import { type Broker, createBroker } from "../harness/kafka/broker.ts";
+import { runJava } from "../harness/kafka/jvm.ts";
+import { withLock } from "../harness/kafka/lock.ts";
+import {
+  cacheFolder,
+  fetchRelease,
+  pomOf,
+  runMaven,
+  TOOL_VERSION,
+} from "../harness/kafka/releases.ts";
+import { makeTestFolder } from "../harness/kafka/test-folder.ts";
+import { runTool, runToolOk, type ToolName, toolFlags } from "../harness/kafka/tools.ts";
+import { Quorate } from "../harness/quorate.ts";
+
+const PROGRAMS = join(import.meta.dirname, "../harness/kafka/java");
+const TIMEOUT_MS = 300_000;
+const BROKER_ID = 21;
+/** A registered broker without a process. It gets the replicas of thousands of topics, so that the real one need not. */
+const ABSENT_BROKER_ID = 99;
+const UNKNOWN = "the unknown value in the brokers' files";
+
+const folder = makeTestFolder("policies");
+let quorate: Quorate;
+let broker: Broker;
+let client: QuorateClient;
+
+const refusal = (problem: string) =>
+  `PolicyViolationException: Policy protect-orders protects topic orders: ${problem}. To allow this for an hour, run \`quorate topic unprotect orders\`.`;
+const DELETION = refusal("deleting it discards all its messages");
+const LOWER_DEFAULT = refusal(`changing retention.bytes from ${UNKNOWN} to 1 can discard messages`);
+
+const argumentsOf = (line: string) => ["--bootstrap-server", broker.bootstrap, ...line.split(" ")];
+const tool = (name: ToolName, line: string, input = "") =>
+  runToolOk(name, argumentsOf(line), { input, timeoutMs: TIMEOUT_MS });
+const topicNames = async (prefix: string) =>
+  (await client.topics.list({ prefix }).all()).map((topic) => topic.topic_name);
+
+async function failureOf(name: ToolName, line: string): Promise<string> {
+  const { exitCode, stdout, stderr } = await runTool(name, argumentsOf(line), {
+    timeoutMs: TIMEOUT_MS,
+  });
+  expect(exitCode, stdout).toBe(1);
+  return stdout + stderr;
+}
+
+async function runProgram(version: string, command: string[], moreJars = ""): Promise<string[]> {
+  const release = await fetchRelease(version);
+  const classpath = release.classpath + moreJars;
+  const program = { classpath, flags: await toolFlags(release), command };
+  const { exitCode, stdout, stderr } = await runJava(program, { timeoutMs: TIMEOUT_MS });
+  expect(exitCode, stderr).toBe(0);
+  return stdout.trim().split("\n");
+}
+
+beforeAll(async () => {
+  const properties = { "broker.session.timeout.ms": "3000000" };
+  quorate = await Quorate.start({ release: "4.0", properties });
+  client = quorate.client();
+  broker = await createBroker({
+    version: TOOL_VERSION,
+    nodeId: BROKER_ID,
+    folder: folder.path,
+    clusterId: quorate.clusterId,
+    controllers: quorate.bootstrapControllers,
+  });
+  await broker.start();
+  await broker.waitRunning();
+}, TIMEOUT_MS);
+
+afterAll(async () => {
+  await broker?.kill();
+  await quorate?.close();
+  folder.remove();
+});
+
+test(
+  "Kafka Streams and the internal topics work under the typical policy of the guide",
+  async () => {
+    await client.policies.set("standard", {
+      pattern_type: "PREFIXED",
+      pattern: "",
+      deletion_protection: true,
+      // The internal topics have five partitions here, and none of the prefixes.
+      partitions: { max: 4 },
+      replication_factor: { min: 1 },
+      configs: [{ name: "min.insync.replicas", min: "1" }],
+      max_partitions: 6,
+      name_prefixes: ["app-"],
+    });
+    await tool("TopicCommand", "--create --topic app-words --partitions 2");
+    await tool("ConsoleProducer", "--topic app-words", "a\nb\na\n");
+    const jars = join(folder.path, "streams");
+    const artifact = `org.apache.kafka:kafka-streams:${TOOL_VERSION}`;
+    writeFileSync(join(folder.path, "pom.xml"), pomOf([artifact]));
+    await withLock(join(cacheFolder(), "fetch.lock"), TIMEOUT_MS, () =>
+      runMaven(folder.path, jars, TOOL_VERSION),
+    );
+    const command = [
+      join(PROGRAMS, "WordCount.java"),
+      broker.bootstrap,
+      join(folder.path, "state"),
+    ];
+    expect(await runProgram(TOOL_VERSION, command, `:${jars}/*`)).toEqual(["{a=2, b=1}"]);
+    expect(await topicNames("")).toEqual([
+      "__consumer_offsets",
+      "__transaction_state",
+      "app-count-counts-changelog",
+      "app-count-counts-repartition",
+      "app-words",
+    ]);
+    expect((await client.policies.check()).value.violations).toEqual([]);
+    await client.policies.delete("standard");
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  "kafka-topics and kafka-configs can neither delete nor shorten a protected topic",
+  async () => {
+    await tool("TopicCommand", "--create --topic orders --config retention.ms=-1");
+    await tool("ConsoleProducer", "--topic orders", "kept\n");
+    await client.topics.create({ topic_name: "orders-copy" });
+    await client.topics.protect("orders");
+    expect(await failureOf("TopicCommand", "--delete --topic orders")).toContain(DELETION);
+    expect(await failureOf("TopicCommand", "--delete --topic orders.*")).toContain(DELETION);
+    expect(await topicNames("orders")).toEqual(["orders"]);
+    const lower =
+      "--alter --entity-type brokers --entity-default --add-config log.retention.bytes=1";
+    expect(await failureOf("ConfigCommand", lower)).toContain(LOWER_DEFAULT);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  "after a restart the Java client cannot either, and a request with 3,000 topics stops at the total",
+  async () => {
+    const listeners = [{ name: "PLAINTEXT", host: "127.0.0.1", port: broker.port }];
+    const registered = await client.brokers.register({ broker_id: ABSENT_BROKER_ID, listeners });
+    const { broker_epoch } = registered.value;
+    const heartbeat = { broker_epoch, current_metadata_offset: broker_epoch };
+    await client.brokers.heartbeat(ABSENT_BROKER_ID, heartbeat);
+    const total = { pattern_type: "PREFIXED", pattern: "bulk-", max_topics: 2500 } as const;
+    await client.policies.set("bulk", total);
+    for (const controller of quorate.controllers) await controller.kill();
+    await Promise.all(quorate.controllers.map((controller) => controller.restart()));
+    await quorate.activeId();
+    const program = [join(PROGRAMS, "PolicyChanges.java"), broker.bootstrap];
+    const ids = [BROKER_ID, ABSENT_BROKER_ID].map(String);
+    expect(await runProgram("3.9.2", [...program, ...ids])).toEqual([
+      `by name: ${DELETION}`,
+      `by id: ${DELETION}`,
+      `old AlterConfigs: ${refusal(`changing retention.ms from -1 (unlimited) to ${UNKNOWN} can discard messages`)}`,
+      `default: ${LOWER_DEFAULT}`,
+      `default: ${LOWER_DEFAULT}`,
+      "3,000 topics: {PolicyViolationException=500, ok=2500}",
+    ]);
+    expect(await topicNames("bulk-")).toHaveLength(2500);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  "the topic still has its message, and kafka-topics deletes it after an exemption",
+  async () => {
+    const read = "--topic orders --partition 0 --offset earliest --max-messages 1";
+    expect((await tool("ConsoleConsumer", read)).split("\n")).toContain("kept");
+    await client.topics.unprotect("orders");
+    await tool("TopicCommand", "--delete --topic orders");
+    expect(await topicNames("orders")).toEqual([]);
+  },
+  TIMEOUT_MS,
+);
