@@ -80,7 +80,7 @@ afterAll(async () => {
 });
 
 test(
-  "Kafka Streams and the internal topics work under the typical policy of the guide",
+  "Kafka Streams and the internal topics work under a typical policy",
   async () => {
     await client.policies.set("standard", {
       pattern_type: "PREFIXED",
@@ -89,7 +89,10 @@ test(
       // The internal topics have five partitions here, and none of the prefixes.
       partitions: { max: 4 },
       replication_factor: { min: 1 },
-      configs: [{ name: "min.insync.replicas", min: "1" }],
+      configs: [
+        { name: "cleanup.policy", allowed: ["compact", "delete"] },
+        { name: "max.message.bytes", max: "2000000" },
+      ],
       max_partitions: 6,
       name_prefixes: ["app-"],
     });

@@ -6,7 +6,6 @@ import { ConfigResource } from "../../../../src/state/model/metadata-view.ts";
 import type { TopicPolicy } from "../../../../src/state/model/topic-policy.ts";
 import { MAX_POLICIES } from "../../../../src/state/policies/decide-policy-change.ts";
 import { LargeCluster, topicName } from "../../../harness/controller/large-cluster.ts";
-import { ANONYMOUS } from "../mixed/stand-ins.ts";
 
 const TOPICS = 100_000;
 const TIMEOUT_MS = 600_000;
@@ -25,7 +24,7 @@ function setPolicy(name: string, rules: Partial<TopicPolicy>) {
     namePrefixes: [],
     ...rules,
   };
-  return cluster.api({ kind: "change-policy", sender: ANONYMOUS, change: { what: "set", policy } });
+  return cluster.api({ kind: "change-policy", sender: null, change: { what: "set", policy } });
 }
 
 const atMost = (name: string, max: number) => ({ name, min: null, max: `${max}`, allowed: [] });
