@@ -39,6 +39,13 @@ export function limitsConfigs({ bounds }: TopicPolicy): boolean {
   return bounds.some(({ name }) => TOPIC_CONFIGS_BY_NAME.has(name));
 }
 
+/** The topic configs whose defaults differ between two states of the configs of a broker. */
+export function changedDefaults(before: Configs, after: Configs): string[] {
+  return TOPIC_CONFIGS.flatMap(({ name, synonyms: [synonym] }) =>
+    synonym === undefined || before.get(synonym.name) === after.get(synonym.name) ? [] : name,
+  );
+}
+
 /** A form in which equal values have equal texts. Error code: INVALID_CONFIG. */
 export function canonicalValue(config: TopicConfig, text: string): string | Refusal {
   const { name, type } = config;
@@ -106,6 +113,14 @@ export class ConfigValues {
   set(type: number, name: string, configs: Configs): void {
     this.#changed.set(`${type}/${name}`, configs);
     if (type === ConfigResource.BROKER && name !== "") this.#brokerNames?.push(name);
+  }
+
+  /** Whether a topic sets a config. Reads one row, whereas `of` scans. */
+  overrides(topic: string, name: string): boolean {
+    const changed = this.#changed.get(`${ConfigResource.TOPIC}/${topic}`);
+    return (
+      changed?.has(name) ?? this.#view.configOffset(ConfigResource.TOPIC, topic, name) !== null
+    );
   }
 
   /** The layers on a broker without defaults of its own, and on each broker with some. A replica can move to any of them. */

@@ -11,6 +11,7 @@ import { nameProblem, sizeProblem } from "./bounds.ts";
 import {
   type Configs,
   ConfigValues,
+  changedDefaults,
   DEFAULT_NAMES,
   discardProblem,
   type Layers,
@@ -164,6 +165,7 @@ export class PolicyCheck implements PolicyGuard {
   *#checkingDefaults(broker: string, before: Configs, after: Configs): Steps<Refusal | null> {
     const all = yield* this.#configs.findingLayers(NO_CONFIGS);
     const layers = broker === "" ? all : all.slice(0, 1).map((one) => ({ ...one, broker: before }));
+    const names = changedDefaults(before, after);
     const changed = broker === "" ? { cluster: after } : { broker: after };
     const transitionsOf = (topic: Configs): Transition[] =>
       layers.map((old) => [
@@ -178,11 +180,10 @@ export class PolicyCheck implements PolicyGuard {
         mayAffect ||= found !== null;
       }
       for (const topic of mayAffect ? selectedTopics(check.#view, policy) : []) {
-        if (topic === null) {
-          yield;
-          continue;
-        }
+        yield;
+        if (topic === null) continue;
         const { name, topicId } = topic;
+        if (names.every((config) => check.#configs.overrides(name, config))) continue;
         const transitions = transitionsOf(check.#configs.of(ConfigResource.TOPIC, name));
         const isProtected = check.#protects(policy, topicId);
         const found = yield* check.#comparing(policy, name, transitions, isProtected);
