@@ -6,6 +6,7 @@ import { counted } from "../../client/sentences/words.ts";
 import { POLICY_ACTIONS } from "../../src/state/model/topic-policy.ts";
 import { addValue, integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
+import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
 import { usageError } from "../command/exit-status.ts";
 import { changeOutput, listOutput, type Output } from "../command/output.ts";
 
@@ -52,7 +53,9 @@ export function addPolicyCommands(program: Command): void {
     )
     .action(run(setPolicy));
   addClientCommand(policy, "list", "list policies").action(run(listPolicies));
-  addClientCommand(policy, "delete <name>", "delete a policy").action(run(deletePolicy));
+  addClientCommand(policy, "delete <name>", "delete a policy")
+    .addOption(yesOption())
+    .action(run(deletePolicy));
   addClientCommand(policy, "check [name]", "list existing violations of one policy or all").action(
     run(checkPolicies),
   );
@@ -138,11 +141,12 @@ function rulesText(policy: KafkaPolicy): string {
   return [...(policy.deletion_protection ? ["--deletion-protection"] : []), ...options].join(" ");
 }
 
-async function deletePolicy(client: QuorateClient, name: string): Promise<Output> {
+async function deletePolicy(client: QuorateClient, name: string, options: ConfirmOptions) {
   // The deletion of an unknown policy succeeds, which would hide a typing error.
   const policy = (await client.policies.list().all()).find((one) => one.policy_name === name);
   if (policy === undefined)
     throw new Error(`There is no policy ${name}. \`quorate policy list\` shows all.`);
+  await confirm(options, `This lifts ${rulesText(policy)} for ${topicsText(policy)}.`);
   await client.policies.delete(name);
   return changeOutput(`Deleted policy ${name}.`, policy);
 }

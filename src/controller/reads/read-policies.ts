@@ -32,14 +32,15 @@ export const policyReads = {
       return { protection: topic && protectionOf(yield* readingPolicies(view), topic, timeMs) };
     },
   }),
-  /** One part of a survey of one policy or all. */
+  /** One part of a survey of one policy or all. Only the last part has the policies, for their totals. */
   "policy-violations": metadataRead({
     input: { policyName: v.nullable(shortText), from: v.nullable(shortText) },
     permission: readAllMetadata,
     *run(view, { policyName, from }) {
       const { policies: all } = yield* readingPolicies(view);
       const policies = all.filter(({ name }) => name === (policyName ?? name));
-      return yield* findingViolations(view, policies, from ?? "");
+      const part = yield* findingViolations(view, policies, from ?? "");
+      return { ...part, policies: part.next === null ? policies : [] };
     },
   }),
 };

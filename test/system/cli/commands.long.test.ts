@@ -85,7 +85,7 @@ test("policies are set, listed, checked and deleted, and a topic is protected", 
   expect(await json("policy check", [2])).toMatchObject([
     { topic_name: "t", problem: "partitions=1 is below the minimum of 2" },
   ]);
-  await json("policy delete p");
+  await json("policy delete p --yes");
   expect(await run("policy delete p")).toMatchObject({ status: 1 });
   expect(await json("topic unprotect t")).toMatchObject([{ is_protected: false }]);
   await json("topic delete t --yes");

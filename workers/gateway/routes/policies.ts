@@ -2,7 +2,7 @@
 
 import * as v from "valibot";
 import { present } from "../../../src/base/assert.ts";
-import type { Page } from "../../../src/controller/api/api.ts";
+import type { ReadOf } from "../../../src/controller/http/read-table.ts";
 import {
   PATTERN_TYPES,
   POLICY_ACTIONS,
@@ -11,7 +11,7 @@ import {
   type TopicPolicy,
 } from "../../../src/state/model/topic-policy.ts";
 import { boundOf } from "../../../src/state/policies/bounds.ts";
-import { MAX_POLICIES, POLICY_ADVICE } from "../../../src/state/policies/decide-policy-change.ts";
+import { POLICY_ADVICE } from "../../../src/state/policies/decide-policy-change.ts";
 import {
   MAX_REPORTED_VIOLATIONS,
   totalViolations,
@@ -19,6 +19,7 @@ import {
 import type { Violation } from "../../../src/state/policies/policy-check.ts";
 import type { TopicProtection } from "../../../src/state/policies/policy-set.ts";
 import { MAX_POLICY_NAME_LENGTH } from "../../../src/state/policies/policy-validation.ts";
+import type { Total } from "../../../src/state/policies/topic-totals.ts";
 import { kafkaError, notFound } from "../http/kafka-error.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
@@ -189,18 +190,31 @@ const remove = route({
   },
 });
 
-/** All at one offset. */
-async function readAllPolicies(quorumClient: QuorumClient): Promise<TopicPolicy[]> {
-  const all: TopicPolicy[] = [];
-  let after: string | null = null;
-  do {
-    const page: Page = { after, limit: MAX_POLICIES };
-    const { policies, next } = await quorumClient.read({ what: "policies", page });
+/** Adds up the parts of the survey, which are read at one offset. Throws 404 for an unknown policy. */
+async function readViolations(quorumClient: QuorumClient, policyName: string | null) {
+  const ofTopics: Violation[] = [];
+  let totals: Total[] = [];
+  let count = 0;
+  for (let from: string | null = null; ; ) {
+    const read: ReadOf<"policy-violations"> = { what: "policy-violations", policyName, from };
+    const part = await quorumClient.read(read);
     quorumClient.request.pinReadOffset();
-    all.push(...policies);
-    after = next;
-  } while (after !== null);
-  return all;
+    totals = part.totals.map(({ topics, partitions }, index) => ({
+      topics: topics + (totals[index]?.topics ?? 0),
+      partitions: partitions + (totals[index]?.partitions ?? 0),
+    }));
+    count += part.violationCount;
+    if (ofTopics.length < MAX_REPORTED_VIOLATIONS) ofTopics.push(...part.violations);
+    from = part.next;
+    if (from !== null) continue;
+    if (policyName !== null && part.policies.length === 0)
+      throw notFound(`Policy ${policyName} cannot be found.`);
+    const ofTotals = part.policies.flatMap((policy, index) =>
+      totalViolations(policy, present(totals[index], "Each policy has totals")),
+    );
+    const violations = [...ofTotals, ...ofTopics].slice(0, MAX_REPORTED_VIOLATIONS);
+    return { violations, count: ofTotals.length + count };
+  }
 }
 
 const check = route({
@@ -216,26 +230,10 @@ const check = route({
   permission: READ_CLUSTER,
   async handle(call) {
     const { policy_name: name = null } = call.query;
-    const all = await readAllPolicies(call.quorumClient);
-    const policies = all.filter((policy) => policy.name === (name ?? policy.name));
-    if (name !== null && policies.length === 0) throw notFound(`Policy ${name} cannot be found.`);
-    const sums = policies.map((policy) => ({ policy, topics: 0, partitions: 0 }));
-    const ofTopics: Violation[] = [];
-    let count = 0;
-    const first = { what: "policy-violations", policyName: name, from: null } as const;
-    for await (const part of call.quorumClient.survey(first)) {
-      for (const [index, sum] of sums.entries()) {
-        sum.topics += part.totals[index]?.topics ?? 0;
-        sum.partitions += part.totals[index]?.partitions ?? 0;
-      }
-      count += part.violationCount;
-      if (ofTopics.length < MAX_REPORTED_VIOLATIONS) ofTopics.push(...part.violations);
-    }
-    const ofTotals = sums.flatMap((sum) => totalViolations(sum.policy, sum));
-    const violations = [...ofTotals, ...ofTopics].slice(0, MAX_REPORTED_VIOLATIONS);
+    const { violations, count } = await readViolations(call.quorumClient, name);
     return call.ok({
       ...call.links.singleton("KafkaPolicyCheck", "policy-check"),
-      violation_count: ofTotals.length + count,
+      violation_count: count,
       violations: violations.map(({ policy, action, topic, problem }) => ({
         policy_name: policy,
         action,

@@ -137,6 +137,19 @@ test("totals include the topics that were created while there was no policy, and
   ]);
 });
 
+test("the check adds up its parts, and lists the first 1,000 violations", async () => {
+  const own = await PolicyCluster.start();
+  own.add(Array.from({ length: 600 }, (_, index) => `t${index}`));
+  const rules = { action: "warn", max_topics: 599, partitions: { min: 2 } } as const;
+  for (let index = 0; index < 40; index++) await own.set(`p${index}`, "", rules);
+  const { violation_count, violations } = (await own.client.policies.check()).value;
+  const parts = own.gateway.requests.filter(
+    (one) => one.kind === "read" && one.read.what === "policy-violations",
+  );
+  expect([parts.length, violation_count, violations.length]).toEqual([2, 40 * 601, 1000]);
+  expect(violations[39]?.problem).toBe("a total of 600 topics is above the maximum of 599");
+});
+
 test("no policy prevents the creation of an internal topic", async () => {
   await cluster.set("internal", "__", { max_topics: 0, partitions: { max: 1 } });
   const names = ["__consumer_offsets", "__transaction_state", "__share_group_state"];
