@@ -7,7 +7,7 @@ import { POLICY_ACTIONS } from "../../src/state/model/topic-policy.ts";
 import { addValue, integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
-import { usageError } from "../command/exit-status.ts";
+import { CommandError, ExitStatus, usageError } from "../command/exit-status.ts";
 import { changeOutput, listOutput, type Output } from "../command/output.ts";
 
 type ConfigBound = KafkaPolicy["configs"][number];
@@ -145,7 +145,10 @@ async function deletePolicy(client: QuorateClient, name: string, options: Confir
   // The deletion of an unknown policy succeeds, which would hide a typing error.
   const policy = (await client.policies.list().all()).find((one) => one.policy_name === name);
   if (policy === undefined)
-    throw new Error(`There is no policy ${name}. \`quorate policy list\` shows all.`);
+    throw new CommandError(
+      `There is no policy ${name}. \`quorate policy list\` shows all.`,
+      ExitStatus.NOT_FOUND,
+    );
   await confirm(options, `This lifts ${rulesText(policy)} for ${topicsText(policy)}.`);
   await client.policies.delete(name);
   return changeOutput(`Deleted policy ${name}.`, policy);

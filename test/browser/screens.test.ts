@@ -269,6 +269,15 @@ test("Compare shows exactly the 24 partitions of a reassignment, with old and ne
   expect(await page.locator(":focus").inputValue()).toBe(String(from));
 });
 
+test("a topic shows that it is protected, until it is exempt", async () => {
+  await quorum.client.topics.protect("orders");
+  const page = await browser.open(`${quorum.url}/topics/orders`);
+  const notice = page.getByText("protected from deletion");
+  await notice.waitFor();
+  await quorum.client.topics.unprotect("orders");
+  await notice.waitFor({ state: "detached" });
+});
+
 test("a deleted topic keeps its history, which leads to its last state", async () => {
   await quorum.client.topics.delete("inventory");
   const page = await browser.open(`${quorum.url}/topics/inventory`);

@@ -73,7 +73,7 @@ test("policies are set, listed, checked and deleted, and a topic is protected", 
   await json("topic create t");
   expect(await json("topic protect t")).toMatchObject([{ is_protected: true }]);
   expect(await run("topic delete t --yes")).toMatchObject({
-    status: 1,
+    status: 65,
     stderr: expect.stringContaining("run `quorate topic unprotect t`"),
   });
   expect(await run("policy set p --prefix= --max-topics 0")).toMatchObject({ status: 64 });
@@ -86,7 +86,7 @@ test("policies are set, listed, checked and deleted, and a topic is protected", 
     { topic_name: "t", problem: "partitions=1 is below the minimum of 2" },
   ]);
   await json("policy delete p --yes");
-  expect(await run("policy delete p")).toMatchObject({ status: 1 });
+  expect(await run("policy delete p")).toMatchObject({ status: 66 });
   expect(await json("topic unprotect t")).toMatchObject([{ is_protected: false }]);
   await json("topic delete t --yes");
 });

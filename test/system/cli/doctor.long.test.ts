@@ -87,6 +87,7 @@ test("quorate doctor finds the mistakes of controllers on machines, and exits wi
       locations: ["warning", expect.stringContaining("localhost stops controllers 1, 2, 3")],
       isolates: ["ok"],
       partitions: ["ok"],
+      protection: ["ok"],
       certificates: [
         "warning",
         expect.stringMatching(/^The keystore of CONTROLLER at controller 3 expires in 2 days/),
@@ -121,6 +122,7 @@ test("quorate doctor finds the mistakes of controllers on machines, and exits wi
       quorum: ["warning", expect.stringMatching(/^Controller 3: controller-down/)],
       isolates: ["unknown", "Controller 3 was not measured: it does not respond."],
       partitions: ["ok"],
+      protection: ["ok"],
       certificates: [
         "unknown",
         expect.stringContaining(`Cannot reach ${urls[2]}`),
