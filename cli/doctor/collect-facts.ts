@@ -11,6 +11,7 @@ import { faultSentence, faultsOfMembers, faultsOfMetrics } from "../../client/se
 import { withholdSentences } from "../../client/sentences/withheld-votes.ts";
 import { explain } from "../../host/output/explain.ts";
 import { readBackupHeader } from "../../host/restore/sources/backup-file.ts";
+import { INTERNAL_TOPICS } from "../../src/state/model/topic-name.ts";
 import { metricByController } from "../command/controllers.ts";
 import { commitProblem, lagProblems, unlessUnavailable } from "../inspection/quorum-health.ts";
 import {
@@ -112,13 +113,28 @@ async function readQuorum(client: QuorateClient, metrics: string): Promise<Quoru
 async function readPartitions(client: QuorateClient): Promise<PartitionFacts> {
   const { value: counts } = await client.cluster.counts();
   const brokers = await client.brokers.list({ includeHeartbeatAge: true }).all();
+  const facts = { counts, brokers, unprotectedTopics: await readUnprotectedTopics(client) };
   // The counts of replicas read all partitions.
   const isComplete = counts.offline_partitions + counts.under_replicated_partitions === 0;
   if (isComplete && new Set(brokers.map(({ rack }) => rack)).size < 2)
-    return { counts, brokers, rackViolations: 0 };
+    return { ...facts, rackViolations: 0 };
   const read = await client.brokers.countReplicas().then(({ value }) => value, missingOf);
-  if (read instanceof Missing) return { counts, brokers, rackViolations: read };
-  return { counts, brokers, rackViolations: read.rack_violations, replicaCounts: read.brokers };
+  if (read instanceof Missing) return { ...facts, rackViolations: read };
+  return { ...facts, rackViolations: read.rack_violations, replicaCounts: read.brokers };
+}
+
+async function readUnprotectedTopics(client: QuorateClient): Promise<string[] | undefined> {
+  const names: string[] = [];
+  for (const name of INTERNAL_TOPICS) {
+    try {
+      if (!(await client.topics.getProtection(name)).value.is_protected) names.push(name);
+    } catch (error) {
+      const status = error instanceof QuorateError ? error.status : null;
+      if (status === 403) return undefined;
+      if (status !== 404) throw error;
+    }
+  }
+  return names;
 }
 
 /** Rethrows any other error than that of a request. */

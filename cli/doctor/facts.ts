@@ -68,6 +68,8 @@ export interface PartitionFacts {
   readonly replicaCounts?: KafkaReplicaCounts["brokers"];
   /** 0 with fewer than two racks. */
   readonly rackViolations: number | Missing;
+  /** The existing internal topics without deletion protection; absent if the caller may not describe them. */
+  readonly unprotectedTopics?: readonly string[] | undefined;
 }
 
 export interface Facts {
