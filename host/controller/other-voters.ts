@@ -4,7 +4,8 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { ErrorCode } from "../../src/base/error-code.ts";
 import type { Address } from "../../src/controller/properties/node-config.ts";
-import { withConnection } from "../network/dialer/dial.ts";
+import type { DialRequest } from "../../workers/machine/dial.ts";
+import { inTurns, withConnection } from "../network/dialer/dial.ts";
 import { call } from "../network/dialer/handshake.ts";
 import type { Condition, VoterConditions } from "../workerd/recoveries.ts";
 
@@ -92,17 +93,20 @@ export function caughtUpBetween(first: Quorum, second: Quorum): number[] {
  * Sends DescribeQuorum to all addresses through the dialer. Returns the response of a leader; null if none responds. With a
  * `clusterId`, the leader of another cluster does not count.
  */
-export function describeQuorum(
+export async function describeQuorum(
   dialerPath: string,
   addresses: readonly Address[],
   clusterId?: string,
 ): Promise<Quorum | null> {
-  return Promise.any(addresses.map((address) => describeAt(dialerPath, address, clusterId))).catch(
-    () => null,
-  );
+  let isOver = false;
+  const describe = (request: DialRequest) => describeAt(dialerPath, request, clusterId);
+  const answers = addresses.map((address) => inTurns(address, describe, () => isOver));
+  const quorum = await Promise.any(answers).catch(() => null);
+  isOver = true;
+  return quorum;
 }
 
-function describeAt(dialerPath: string, address: Address, clusterId?: string): Promise<Quorum> {
+function describeAt(dialerPath: string, address: DialRequest, clusterId?: string): Promise<Quorum> {
   return withConnection({ dialerPath, timeoutMs: TIMEOUT_MS }, address, async (socket) => {
     const { topics } = await call(socket, "describeQuorum", VERSION, {
       topics: [{ topicName: "__cluster_metadata", partitions: [{ partitionIndex: 0 }] }],

@@ -13,7 +13,8 @@ import {
   encodeGeneration,
 } from "../../src/protocol/controller-call.ts";
 import { withLengthPrefix } from "../../src/protocol/frame-splitter.ts";
-import { withConnection } from "../network/dialer/dial.ts";
+import type { DialRequest } from "../../workers/machine/dial.ts";
+import { BOOTSTRAP_TURNS, withConnection } from "../network/dialer/dial.ts";
 import { readResponse } from "../network/dialer/handshake.ts";
 import { parseEvent } from "../output/log-event.ts";
 import { type WriteLine, writeEvent } from "../output/write-event.ts";
@@ -29,7 +30,7 @@ interface Question {
   readonly clusterId: string;
   readonly others: readonly OtherController[];
   /** Rejects if no Quorate controller responds. */
-  readonly identify: (other: OtherController) => Promise<ControllerIdentity>;
+  readonly identify: (request: DialRequest) => Promise<ControllerIdentity>;
   /** Called once for each address and reason. */
   readonly onWaiting: (address: string, reason: string) => void;
   readonly pauseMs?: number;
@@ -66,13 +67,25 @@ export async function findLog(question: Question): Promise<string | null> {
   const { clusterId, others, identify, onWaiting, pauseMs = PAUSE_MS } = question;
   const found = Promise.withResolvers<string | null>();
   let isFound = false;
-  const hasLog = async (other: OtherController): Promise<boolean> => {
-    const identity = await identify(other);
+  const hasLogAt = async (request: DialRequest): Promise<boolean> => {
+    const identity = await identify(request);
     if (identity.clusterId !== clusterId)
       throw new Error(`it belongs to the cluster ${identity.clusterId}`);
-    if (identity.nodeId !== (other.id ?? identity.nodeId))
+    if (identity.nodeId !== (request.nodeId ?? identity.nodeId))
       throw new Error(`controller ${identity.nodeId} answers at this address`);
     return identity.generation !== null;
+  };
+  // A bootstrap name can lead to this controller, and also to those that have the log.
+  const hasLog = async ({ id: nodeId, host, port }: OtherController): Promise<boolean> => {
+    if (nodeId !== undefined) return await hasLogAt({ host, port, nodeId });
+    const answers = Array.from({ length: BOOTSTRAP_TURNS }, (_, turn) =>
+      hasLogAt({ host, port, turn, isExact: true }),
+    );
+    const results = await Promise.allSettled(answers);
+    if (results.some((one) => one.status === "fulfilled" && one.value)) return true;
+    // Rejects if one of them has not reported.
+    await Promise.all(answers);
+    return false;
   };
   // One report is enough: a record that a controller gets later was not acknowledged by the lost disk.
   const ask = async (other: OtherController): Promise<void> => {
@@ -109,7 +122,7 @@ export async function startUndecided(
     findLog({
       clusterId: document.clusterId,
       others,
-      identify: (other) => identifyAt(sockets.dialer, nodeId, other),
+      identify: (request) => identifyAt(sockets.dialer, nodeId, request),
       onWaiting: (at, reason) =>
         writeEvent(writeLine, "first-start-waiting", { controllerId: nodeId, address: at, reason }),
     }),
@@ -128,9 +141,8 @@ export async function startUndecided(
 function identifyAt(
   dialerPath: string,
   senderId: number,
-  { id: nodeId, host, port }: OtherController,
+  address: DialRequest,
 ): Promise<ControllerIdentity> {
-  const address = { host, port, nodeId };
   return withConnection({ dialerPath, timeoutMs: TIMEOUT_MS }, address, async (socket, apis) => {
     if (!apis.some(({ apiKey }) => apiKey === CONTROLLER_CALL.apiKey))
       throw new Error("it is a node of Apache Kafka. See docs/operating/migration.md");

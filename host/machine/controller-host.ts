@@ -4,6 +4,8 @@ import { realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { builtWorker } from "#worker";
 import { membershipOf } from "../../src/controller/config/membership.ts";
+import type { Address } from "../../src/controller/properties/node-config.ts";
+import { isSameAddress } from "../../src/raft/membership/peer-endpoints.ts";
 import {
   addressWarnings,
   type ControllerFile,
@@ -193,9 +195,11 @@ async function supervise(
   );
   const others = bootstrapVoters.filter(({ id }) => id !== nodeId);
   const addresses = [...others.flatMap(({ endpoints }) => endpoints), ...bootstrapServers];
-  // A quorum that began with one voter may have grown. Only the bootstrap servers can name the others then.
+  // A quorum that began with one voter may have grown. Only the bootstrap servers can name the others then, also by one name.
+  const own = bootstrapVoters.flatMap(({ endpoints }) => endpoints);
+  const isOwn = (server: Address): boolean => own.some((one) => isSameAddress(one, server));
   const isAlone =
-    bootstrapVoters.length === 1 && others.length === 0 && bootstrapServers.length <= 1;
+    bootstrapVoters.length === 1 && others.length === 0 && bootstrapServers.every(isOwn);
   const lost = Promise.withResolvers<Error>();
   const supervisor = new Supervisor({
     firstPauseMs: FIRST_PAUSE_MS,

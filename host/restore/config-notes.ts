@@ -1,6 +1,7 @@
 // Validates the configs of a source as a later change would. Kafka 3.9 accepts values that later releases and Quorate refuse.
 
 import { alterationRefusal, knownConfigs } from "../../src/state/configs/config-alteration.ts";
+import { ignoredConfigs } from "../../src/state/configs/controller-configs.ts";
 import {
   ConfigResource,
   type MetadataView,
@@ -31,7 +32,7 @@ const VALIDATED = {
 };
 const MAX_REASONS = 10;
 
-/** Sentences about the topic configs that Quorate ignores, or that need a property. */
+/** Sentences about the configs that Quorate ignores, or that need a property. */
 export function configNotes(view: MetadataView): string[] {
   const resourceType = ConfigResource.TOPIC;
   const settings = [...view.configsOfType(resourceType)].filter((one) => one !== null);
@@ -53,7 +54,20 @@ export function configNotes(view: MetadataView): string[] {
     tiered.length > 0
       ? `The topics ${listed(tiered)} use tiered storage. Their configs can only change if the controllers have ${TIERED_STORAGE}=true.`
       : [],
+    controllerNotes(view),
   ].flat();
+}
+
+function controllerNotes(view: MetadataView): string[] {
+  const controllers = view.controllers();
+  const listenerNames = controllers.flatMap(({ endpoints }) => endpoints.map(({ name }) => name));
+  const ignored = ["", ...controllers.map(({ controllerId }) => String(controllerId))]
+    .flatMap((resourceName) => ignoredConfigs(view, resourceName, listenerNames))
+    .map(({ resourceName: id, name }) => `${name} of ${id === "" ? "all brokers" : `node ${id}`}`);
+  if (ignored.length === 0) return [];
+  return [
+    `Quorate's controllers ignore these dynamic configs: ${listed(ignored)}. Put the limits and stores that they need into their properties.`,
+  ];
 }
 
 export function invalidConfigs({ store, view: { offset } }: ReplayedCopy): InvalidConfig[] {

@@ -201,6 +201,7 @@ export class QuorumNode implements OpenNode {
     this.#opened?.stores.log.flush();
     this.#parts?.storageTasks.settle(nowMs);
     this.#parts?.brokerWatch.settle(nowMs);
+    this.#parts?.configWatch.settle(nowMs);
     this.#peerWatch.settle(nowMs);
     this.#outbox.pushLogLines(this.#events, this.#parts, nowMs);
     const effects = this.#outbox.take();

@@ -24,6 +24,7 @@ import { ApacheLeader } from "./following/apache-leader.ts";
 import { Following } from "./following/following.ts";
 import { BrokerWatch } from "./health/broker-watch.ts";
 import type { CloneWatch } from "./health/clone-watch.ts";
+import { ConfigWatch } from "./health/config-watch.ts";
 import type { Faults } from "./health/faults.ts";
 import type { PeerMessages } from "./health/peer-messages.ts";
 import { watchProperties } from "./health/property-watch.ts";
@@ -152,6 +153,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     storageWatch,
     recordWatch: new RecordWatch(parts),
     brokerWatch: new BrokerWatch({ guard, replica, faults, monitor }),
+    configWatch: new ConfigWatch(parts),
     ownMembership: following ?? new OwnMembership(parts),
   };
 }

@@ -241,6 +241,7 @@ function isFromLeader(
   if (role.kind === "unattached" || leaderEpoch !== core.quorumState.epoch) {
     retryLater(core, role);
   } else if (partition.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) {
+    core.endpoints.onLeaderMissed();
     // In the same epoch this error means that the leader has resigned. The exception is the first response to a new
     // observer (see `needsLeaderEndpoints`).
     if (!core.isVoter && leaderId === core.quorumState.leaderId) retryLater(core, role);

@@ -15,6 +15,10 @@ export interface DialRequest {
   readonly port: number;
   /** The controller that is expected there; absent for a bootstrap server. */
   readonly nodeId?: number | undefined;
+  /** Counts the connections to a bootstrap server. If its name has several addresses, each turn begins with the next one. */
+  readonly turn?: number | undefined;
+  /** With true, the connection fails if the address of its turn does not accept it. */
+  readonly isExact?: boolean | undefined;
 }
 
 /** Why a controller cannot use another one. The host finds the first four, the Worker the others. */
@@ -53,4 +57,12 @@ export class PeerFailure extends Error {
     super(detail);
     this.cause = cause;
   }
+}
+
+/**
+ * Whether only an operator can end the failure, so that requests need not repeat the handshakes. After any other failure the
+ * peer may just have started, and may already lead.
+ */
+export function isLasting({ cause }: PeerFailure): boolean {
+  return cause !== "unreachable" && cause !== "handshake-failed";
 }

@@ -35,13 +35,13 @@ export class DialedConnection {
   #lastCorrelationId = 0;
   #isClosed = false;
 
-  constructor(dialer: Dialer, { host, port, nodeId }: DialRequest) {
+  constructor(dialer: Dialer, { host, port, nodeId, turn }: DialRequest) {
     this.opened = this.#opening.promise;
     this.#socket = dialer.connect("dialer:1");
     // The pending read reports the same errors.
     for (const state of [this.#socket.opened, this.#socket.closed]) state.catch(() => undefined);
     this.#writer = this.#socket.writable.getWriter();
-    this.#write(encodeHeader({ host, port, nodeId }));
+    this.#write(encodeHeader({ host, port, nodeId, turn }));
     this.#readAll().catch((error: unknown) => this.close(asError(error)));
   }
 

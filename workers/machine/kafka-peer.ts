@@ -5,11 +5,12 @@ import type { PeerProblem } from "../../src/controller/health/peer-watch.ts";
 import type { KnownQuorum } from "../../src/controller/node-event.ts";
 import type { PeerSoftware } from "../../src/controller/quorum/apache-peers.ts";
 import { clipped, type LogFields } from "../../src/controller/reporting/event-lines.ts";
+import { FIRST_BOOTSTRAP_ID } from "../../src/raft/membership/peer-endpoints.ts";
 import type { Dialer } from "../bindings/host.ts";
 import { asError, MAX_PENDING_PER_PEER } from "../controller/peer-transport.ts";
-import { type DialRequest, PeerFailure } from "./dial.ts";
+import { type DialRequest, isLasting, PeerFailure } from "./dial.ts";
 import { DialedConnection } from "./dialed-connection.ts";
-import { isLasting, PeerChannel } from "./peer-channel.ts";
+import { PeerChannel } from "./peer-channel.ts";
 import { ConflictFailure, type Expectation, identify, softwareOf } from "./peer-identification.ts";
 
 /**
@@ -48,8 +49,9 @@ export class KafkaPeer {
   isApache = false;
   readonly #id: number;
   readonly #options: PeerOptions;
-  /** The causes that were logged since the last success. */
+  /** The causes that were logged since the last success. A bootstrap server keeps them: its addresses can fail and work in turn. */
   readonly #loggedCauses = new Set<PeerFailure["cause"]>();
+  #isFailureLogged = false;
   #ticks = 0;
   /** The cause of the last attempt, and the tick since which attempts fail with it. Null after a success. */
   #failing: { readonly cause: PeerFailure["cause"]; readonly tick: number } | null = null;
@@ -61,7 +63,7 @@ export class KafkaPeer {
     this.#options = options;
     const channel = (name: ChannelName): PeerChannel =>
       new PeerChannel({
-        open: () => this.#open(name),
+        open: (turn) => this.#open(name, turn),
         probe: (connection) => void this.#probe(connection),
         maxPending: name === "gateway" ? MAX_PENDING_GATEWAY_CALLS : MAX_PENDING_PER_PEER,
         hasTimeouts: name !== "gateway",
@@ -71,6 +73,11 @@ export class KafkaPeer {
       fetch: channel("fetch"),
       gateway: channel("gateway"),
     };
+  }
+
+  /** Its address can stand for several controllers: a name with several addresses, or a load balancer. */
+  get isBootstrapServer(): boolean {
+    return this.#id <= FIRST_BOOTSTRAP_ID;
   }
 
   /** Whether the peer denies this controller the rights of a voter. Only the connection for fetches is open then. */
@@ -103,12 +110,13 @@ export class KafkaPeer {
     return { ...quorum(), ownId, peerId: this.#id, onOrigin };
   }
 
-  async #open(name: ChannelName): Promise<DialedConnection | PeerFailure> {
+  async #open(name: ChannelName, turn: number): Promise<DialedConnection | PeerFailure> {
     let connection: DialedConnection | undefined;
     let timer: ReturnType<typeof setTimeout> | undefined;
     try {
       const nodeId = this.#id < 0 ? undefined : this.#id;
-      connection = new DialedConnection(this.#options.dialer, { ...this.endpoint, nodeId });
+      const server = this.isBootstrapServer ? { turn } : { nodeId };
+      connection = new DialedConnection(this.#options.dialer, { ...this.endpoint, ...server });
       await connection.opened;
       const late = new PeerFailure("unreachable", `no response in ${IDENTIFY_TIMEOUT_MS} ms`);
       timer = setTimeout(() => connection?.close(late), IDENTIFY_TIMEOUT_MS);
@@ -146,8 +154,9 @@ export class KafkaPeer {
   #onSuccess(): void {
     this.#report(this.#id, null);
     for (const channel of Object.values(this.channels)) channel.resetIfSilent();
-    if (this.#loggedCauses.size > 0) this.#log("peer-restored", {});
-    this.#loggedCauses.clear();
+    if (this.#isFailureLogged) this.#log("peer-restored", {});
+    this.#isFailureLogged = false;
+    if (!this.isBootstrapServer) this.#loggedCauses.clear();
     this.#failing = null;
   }
 
@@ -161,6 +170,7 @@ export class KafkaPeer {
     if (cause === "handshake-failed" && this.#ticks < this.#failing.tick + 2) return;
     if (this.#loggedCauses.has(cause)) return;
     this.#loggedCauses.add(cause);
+    this.#isFailureLogged = true;
     this.#log("peer-failed", { cause, detail: clipped(message) });
   }
 

@@ -67,10 +67,13 @@ export class KafkaTransport implements PeerTransport {
 
   call(call: PeerCall, resolvers: CallResolvers): void {
     const { voterId, endpoint, bytes } = call;
-    const channel = channelOf(this.#peer(voterId, endpoint), call);
+    const peer = this.#peer(voterId, endpoint);
+    const channel = channelOf(peer, call);
     const send = (connection: DialedConnection): void => {
       if (apiKeyOf(bytes) < 0) this.#sendOwn(connection, "peer", bytes, resolvers);
       else sendRaft(connection, bytes, resolvers);
+      // A further request means that this one has not led to the leader. A new connection may reach another controller.
+      if (peer.isBootstrapServer) channel.retire();
     };
     if (!channel.isOpen) this.#delayed.add(call);
     channel.request({ send, reject: resolvers.reject });

@@ -1,7 +1,7 @@
 // One of the connections to a peer, through all its replacements. Requests wait while it is opened.
 
 import { asError } from "../controller/peer-transport.ts";
-import type { PeerFailure } from "./dial.ts";
+import { isLasting, type PeerFailure } from "./dial.ts";
 import type { DialedConnection } from "./dialed-connection.ts";
 
 export interface ChannelRequest {
@@ -11,8 +11,8 @@ export interface ChannelRequest {
 }
 
 export interface ChannelOptions {
-  /** Opens and verifies a connection. Never rejects. */
-  open(): Promise<DialedConnection | PeerFailure>;
+  /** Opens and verifies a connection. `turn` counts the calls. Never rejects. */
+  open(turn: number): Promise<DialedConnection | PeerFailure>;
   /** Sends a request that the peer answers at once. */
   probe(connection: DialedConnection): void;
   readonly maxPending: number;
@@ -28,13 +28,17 @@ const MAX_SILENT_TICKS = 7;
 const MAX_USUAL_TICKS = 4;
 /** Longer than any request waits for its response. */
 const MAX_DRAIN_TICKS = 120;
+/** Without a leader, a controller asks a bootstrap server every few ms. Each new connection costs handshakes. */
+const MAX_RETIRED_PER_TICK = 3;
 
 export class PeerChannel {
   readonly #options: ChannelOptions;
   #connection: DialedConnection | null = null;
-  /** Connections whose SASL session ends, until their last responses have arrived. */
+  /** Connections that are retired or whose SASL session ends, until their last responses have arrived. */
   #replaced: DialedConnection[] = [];
   #waiting: ChannelRequest[] = [];
+  #turn = 0;
+  #retiredInTick = 0;
   #isOpening = false;
   #isProbing = false;
   #isClosed = false;
@@ -72,8 +76,17 @@ export class PeerChannel {
     if (isNeeded && this.#failure === null) void this.#open();
   }
 
+  /** Lets the next request use a new connection, a few times between two ticks. Pending requests get their responses. */
+  retire(): void {
+    if (this.#connection === null || this.#retiredInTick >= MAX_RETIRED_PER_TICK) return;
+    this.#retiredInTick += 1;
+    this.#replaced.push(this.#connection);
+    this.#connection = null;
+  }
+
   /** To be called every second. */
   tick(): void {
+    this.#retiredInTick = 0;
     this.#failure = null;
     for (const connection of this.#replaced) {
       connection.silentTicks += 1;
@@ -126,7 +139,7 @@ export class PeerChannel {
   async #open(): Promise<void> {
     if (this.#isOpening || this.#isClosed) return;
     this.#isOpening = true;
-    const result = await this.#options.open();
+    const result = await this.#options.open(this.#turn++);
     this.#isOpening = false;
     const waiting = this.#waiting.splice(0);
     if (result instanceof Error) {
@@ -149,12 +162,4 @@ export class PeerChannel {
       }
     }
   }
-}
-
-/**
- * Whether only an operator can end the failure, so that requests need not repeat the handshakes. After any other failure the
- * peer may just have started, and may already lead.
- */
-export function isLasting({ cause }: PeerFailure): boolean {
-  return cause !== "unreachable" && cause !== "handshake-failed";
 }

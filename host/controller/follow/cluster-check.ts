@@ -6,8 +6,8 @@ import { ErrorCode, errorName } from "../../../src/base/error-code.ts";
 import type { Address } from "../../../src/controller/properties/node-config.ts";
 import { APIS } from "../../../src/protocol/apis.ts";
 import { inMetadataTopic } from "../../../src/raft/metadata-partition.ts";
-import type { ApiVersionRange } from "../../../workers/machine/dial.ts";
-import { withConnection } from "../../network/dialer/dial.ts";
+import type { ApiVersionRange, DialRequest } from "../../../workers/machine/dial.ts";
+import { inTurns, withConnection } from "../../network/dialer/dial.ts";
 import { call } from "../../network/dialer/handshake.ts";
 import { addressText } from "../controller-file.ts";
 
@@ -41,11 +41,14 @@ export async function checkCluster(
   addresses: readonly Address[],
   expectedId: string | undefined,
 ): Promise<string> {
-  const check = (address: Address): Promise<string> =>
-    withConnection({ dialerPath, timeoutMs: TIMEOUT_MS }, address, (socket, apiKeys) => {
+  let hasResponded = false;
+  const checkAt = (request: DialRequest): Promise<string> =>
+    withConnection({ dialerPath, timeoutMs: TIMEOUT_MS }, request, (socket, apiKeys) => {
+      hasResponded = true;
       checkRelease(apiKeys);
       return checkAccess(socket, expectedId);
     });
+  const check = (address: Address) => inTurns(address, checkAt, () => hasResponded);
   try {
     return await Promise.any(addresses.map(check));
   } catch (error) {

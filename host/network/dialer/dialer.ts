@@ -38,6 +38,27 @@ export function sharedLookup(lookup: LookupFunction): LookupFunction {
   };
 }
 
+/**
+ * Returns a `lookup` that orders the addresses of a name for a `DialRequest`. As in Kafka's clients, only those of the first family
+ * take turns: one address of each family is one server. They are sorted, because name servers vary the order.
+ */
+export function lookupInTurn(
+  lookup: LookupFunction,
+  { turn, isExact }: Pick<DialRequest, "turn" | "isExact">,
+): LookupFunction {
+  return (host, options, callback) =>
+    lookup(host, options, (error, found, family) => {
+      if (turn === undefined || !Array.isArray(found)) return callback(error, found, family);
+      const servers = found
+        .filter((one) => one.family === found[0]?.family)
+        .filter((one, index, all) => all.findIndex((a) => a.address === one.address) === index)
+        .sort((a, b) => (a.address < b.address ? -1 : 1));
+      if (servers.length < 2) return callback(error, found);
+      const chosen = servers.splice(turn % servers.length, 1);
+      callback(error, isExact ? chosen : [...chosen, ...found.filter((one) => one !== chosen[0])]);
+    });
+}
+
 export interface DialerOptions {
   /** The Unix socket on which the dialer listens, in a private folder. See `dialerConfig`. */
   readonly path: string;
@@ -117,11 +138,12 @@ async function serve(worker: Socket, security: Security): Promise<void> {
 /** Connects, negotiates and authenticates. The returned socket closes together with `worker`. */
 async function setUp(
   worker: Socket,
-  { host, port, nodeId }: DialRequest,
+  { host, port, nodeId, ...order }: DialRequest,
   { tls, login }: Security,
 ): Promise<[Socket, DialResult]> {
   // Node keeps no cache of addresses, so each connection resolves the name again.
-  const tcp = connect({ host, port, lookup: LOOKUP, noDelay: true }).on("error", () => {});
+  const lookup = lookupInTurn(LOOKUP, order);
+  const tcp = connect({ host, port, lookup, noDelay: true }).on("error", () => {});
   let peer = tcp;
   // Not `tcp`: Node can crash if a TLS socket is written to after the socket below it was destroyed.
   worker.on("close", () => peer.destroy());

@@ -11,9 +11,10 @@ import { readBatches } from "../../../src/protocol/record-batch.ts";
 import type { Endpoint } from "../../../src/raft/membership/voter-set.ts";
 import { inMetadataTopic } from "../../../src/raft/metadata-partition.ts";
 import type { EpochEnd } from "../../../src/raft/storage/raft-log.ts";
+import type { DialRequest } from "../../../workers/machine/dial.ts";
 import { addressText } from "../../controller/controller-file.ts";
 import { FETCH_VERSION } from "../../controller/follow/cluster-check.ts";
-import { withConnection } from "../../network/dialer/dial.ts";
+import { inTurns, withConnection } from "../../network/dialer/dial.ts";
 import { call } from "../../network/dialer/handshake.ts";
 import { writeMetaProperties } from "../../storage/data/meta-properties.ts";
 import { METADATA_FOLDER } from "../../storage/data/metadata-directory.ts";
@@ -55,26 +56,26 @@ export async function fetchCopy(
 ): Promise<DescribedQuorum & { readonly path: string }> {
   const candidates = new Map(addresses.map((address) => [addressText(address), address]));
   const failures: string[] = [];
+  let isLeaderKnown = false;
+  const copyFrom = (request: DialRequest) =>
+    withConnection({ dialerPath, timeoutMs: TIMEOUT_MS }, request, async (socket) => {
+      const { partition, nodeEndpoints } = await fetchAt(
+        { socket, clusterId, leaderEpoch: 0 },
+        EMPTY,
+      );
+      for (const leader of nodeEndpoints) candidates.set(addressText(leader), leader);
+      const { leaderId, leaderEpoch } = partition.currentLeader;
+      isLeaderKnown ||= leaderId >= 0;
+      const root = newPath();
+      writeMetaProperties(root, { clusterId, nodeId: -1, directoryId: ZERO_UUID });
+      createPrivateFolder(join(root, METADATA_FOLDER));
+      await copyLog({ socket, clusterId, leaderEpoch }, join(root, METADATA_FOLDER));
+      return { path: root, ...(await describeQuorum(socket)) };
+    });
   // The loop also visits the leaders that it adds.
   for (const [name, address] of candidates) {
     try {
-      return await withConnection(
-        { dialerPath, timeoutMs: TIMEOUT_MS },
-        address,
-        async (socket) => {
-          const { partition, nodeEndpoints } = await fetchAt(
-            { socket, clusterId, leaderEpoch: 0 },
-            EMPTY,
-          );
-          for (const leader of nodeEndpoints) candidates.set(addressText(leader), leader);
-          const root = newPath();
-          writeMetaProperties(root, { clusterId, nodeId: -1, directoryId: ZERO_UUID });
-          createPrivateFolder(join(root, METADATA_FOLDER));
-          const { leaderEpoch } = partition.currentLeader;
-          await copyLog({ socket, clusterId, leaderEpoch }, join(root, METADATA_FOLDER));
-          return { path: root, ...(await describeQuorum(socket)) };
-        },
-      );
+      return await inTurns(address, copyFrom, () => isLeaderKnown);
     } catch (error) {
       failures.push(`${name}: ${(error as Error).message}`);
     }

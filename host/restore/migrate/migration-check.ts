@@ -3,9 +3,9 @@
 import { join } from "node:path";
 import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
 import { LISTENER_NAME } from "../../../src/controller/config/membership.ts";
-import { isOfApache } from "../../../src/controller/quorum/apache-peers.ts";
 import {
   isLevel,
+  isOfApache,
   levelName,
   METADATA_FEATURE,
   MetadataVersion,

@@ -6,10 +6,10 @@
 import type { Steps } from "../../base/steps.ts";
 import { WorkCost } from "../../base/work-budget.ts";
 import { withCause } from "../../protocol/batch-cause.ts";
+import { isOfApache } from "../../state/features/metadata-version.ts";
 import { isInProgress, type OperationState } from "../../state/model/operation-state.ts";
 import { decideOperationProgress } from "../../state/operations/decide-operation-progress.ts";
 import { MoveQueue, type Selection } from "../../state/operations/move-queue.ts";
-import { isOfApache } from "../quorum/apache-peers.ts";
 import { EPOCH_MARGIN } from "../restore/takeover.ts";
 import type { PipelineParts } from "./commit-pipeline.ts";
 import type { DecisionScope } from "./decision-scope.ts";

@@ -27,6 +27,8 @@ export function describeAtLeader(
   const request = { topics: inMetadataTopic({}) };
   const called = replica.endpointOf(replica.leaderId) ?? undefined;
   peerMessages.requestKafka(replica.leaderId, "describeQuorum", request, (response, nowMs) => {
+    if (response?.topics[0]?.partitions[0]?.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER)
+      replica.fetchState.endpoints.onLeaderMissed();
     // `quorate follow` knows only addresses, and not the name of their listener.
     const endpoints = response?.nodes.flatMap(({ listeners }) => listeners);
     const used = endpoints?.find((endpoint) => isSameAddress(endpoint, called));

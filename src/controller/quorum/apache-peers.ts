@@ -5,8 +5,7 @@
 
 import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { Replica } from "../../raft/replica.ts";
-import { METADATA_FEATURE, MetadataVersion } from "../../state/features/metadata-version.ts";
-import type { ControllerState } from "../../state/model/metadata-view.ts";
+import { isOfApache } from "../../state/features/metadata-version.ts";
 import type { Settings } from "../config/settings.ts";
 import type { LocalMetadata } from "../metadata/local-metadata.ts";
 
@@ -95,12 +94,4 @@ export class ApachePeers {
     this.#registeredIds = registered.map(({ controllerId }) => controllerId);
     this.#voters = null;
   }
-}
-
-/** All releases of Apache Kafka support older levels than Quorate does. */
-export function isOfApache({ features }: ControllerState): boolean {
-  return features.some(
-    ({ name, minVersion }) =>
-      name === METADATA_FEATURE && minVersion < MetadataVersion.MIN_SUPPORTED,
-  );
 }

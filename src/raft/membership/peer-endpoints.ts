@@ -55,6 +55,11 @@ export class PeerEndpoints {
     this.#reached = { id, endpoint, epoch };
   }
 
+  /** Forgets that address, because another controller has responded at it: it has several IP addresses, or is a load balancer. */
+  onLeaderMissed(): void {
+    this.#reached = null;
+  }
+
   /** The ids of the bootstrap servers that are not at the address of one of `voters`. */
   bootstrapIdsBesides(voters: readonly Voter[]): number[] {
     const known = voters.flatMap(({ endpoints }) => endpoints);

@@ -14,6 +14,7 @@ import { CLIENT_METRICS_CONFIGS, clientMetricsRefusal } from "./client-metrics-c
 import { invalidConfig } from "./config-key.ts";
 import type { ConfigResourceName } from "./config-records.ts";
 import { isTooLong, sizeRefusal, topicConfigRefusal, VALUE_TOO_LONG } from "./config-validation.ts";
+import { controllerConfigProblem } from "./controller-configs.ts";
 import { groupConfigRefusal, groupConfigsAt } from "./group-config.ts";
 import { topicConfigsAt } from "./topic-config.ts";
 
@@ -114,7 +115,10 @@ function changeProblem(
       return "When updating cordoned.log.dirs via controllers,  the new value must be a subset of the current configuration value.";
     }
   }
-  return value !== null && isTooLong(value) ? VALUE_TOO_LONG : null;
+  if (value === null) return null;
+  if (isTooLong(value)) return VALUE_TOO_LONG;
+  const nodeId = resourceType === ConfigResource.BROKER ? parseInteger(resourceName, "INT") : null;
+  return nodeId === null ? null : controllerConfigProblem(view, Number(nodeId), name);
 }
 
 const CORDONED = "cordoned.log.dirs";

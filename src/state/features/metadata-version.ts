@@ -160,3 +160,13 @@ export function partitionRecordVersion(metadataVersion: number): number {
 export function partitionChangeRecordVersion(metadataVersion: number): number {
   return recordVersion("partitionChange", metadataVersion) ?? 0;
 }
+
+/** Whether the registration of a controller is that of Apache Kafka, all of whose releases support older levels than Quorate does. */
+export function isOfApache(controller: {
+  readonly features: readonly { readonly name: string; readonly minVersion: number }[];
+}): boolean {
+  return controller.features.some(
+    ({ name, minVersion }) =>
+      name === METADATA_FEATURE && minVersion < MetadataVersion.MIN_SUPPORTED,
+  );
+}

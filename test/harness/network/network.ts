@@ -21,6 +21,7 @@ export class Network {
   readonly #hosts: Host[] = [];
   /** The descriptor of the file that is /etc/hosts on all hosts. */
   readonly #hostsFile: number;
+  readonly #sharedNames = new Map<string, readonly Host[]>();
   #lastNumber = 0;
   #closed: Promise<void> | null = null;
 
@@ -73,7 +74,20 @@ export class Network {
   /** Gives the host a new address behind its name. Its open connections stay open, and get no more packets. */
   async changeAddress(host: Host): Promise<void> {
     await host.takeNextAddress();
-    const lines = this.#hosts.map(
+    this.#writeNames();
+  }
+
+  /** Adds a name that resolves to the addresses of all `hosts`. */
+  addName(name: string, hosts: readonly Host[]): void {
+    this.#sharedNames.set(name, hosts);
+    this.#writeNames();
+  }
+
+  #writeNames(): void {
+    const shared = [...this.#sharedNames].flatMap(([name, hosts]) =>
+      hosts.map(({ address }) => ({ address, name })),
+    );
+    const lines = [...this.#hosts, ...shared].map(
       ({ address, name }) => `${address.padEnd(MAX_ADDRESS_LENGTH)} ${name}\n`,
     );
     // One write that never shortens the file, so that a reader misses no name.

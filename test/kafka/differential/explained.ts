@@ -98,6 +98,14 @@ export const EXPLAINED: readonly Explained[] = [
       deviations.every(({ path, ours }) => NEWER_CONFIG.test(path) && ours === undefined),
   },
   {
+    name: "configs that a controller does not apply",
+    isRare: true,
+    row: "dynamic configs of a controller",
+    reason: "An Apache controller stores any config for the id of a controller.",
+    matches: ({ ours }) =>
+      JSON.stringify(ours.answer)?.includes("does not apply the dynamic config") === true,
+  },
+  {
     name: "the documentation of configs",
     row: "documentation of configs",
     reason: "Quorate does not include the documentation of Kafka's configs.",

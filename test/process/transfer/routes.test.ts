@@ -176,6 +176,21 @@ test("a controller with the API versions of Kafka 3.8 is a blocker with its reme
   });
 });
 
+test("dynamic configs that only Apache's controllers apply are named without their values", () => {
+  const config = (resourceName: string, name: string) =>
+    record("config", { resourceType: 4, resourceName, name, value: "7" });
+  const { text, isBlocked } = report([
+    config("", "max.connections.per.ip"),
+    config("2", "listener.name.controller.ssl.keystore.password"),
+    config("2", "listener.name.clients.ssl.keystore.password"),
+    config("11", "max.connections"),
+  ]);
+  expect(isBlocked).toBe(false);
+  expect(text).toContain(
+    "Quorate's controllers ignore these dynamic configs: max.connections.per.ip of all brokers, listener.name.controller.ssl.keystore.password of node 2. Put the limits and stores that they need into their properties.",
+  );
+});
+
 test("a voter that lags is named before the steps", () => {
   expect(report([], {}, [1]).text).toContain("Notes:\n  Voter 1 is down or lags.");
 });

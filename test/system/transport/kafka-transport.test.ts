@@ -299,6 +299,25 @@ test("a fetch that is answered at once does not wait for a parked one", async ()
   expect(decodeResponse("fetch", 18, response).body.responses).toEqual([]);
 });
 
+test("each request to a bootstrap server gets a new connection, but only three in a second", async () => {
+  const server = await Server.start();
+  const client = await Client.create(server);
+  const { transport } = client;
+  client.start();
+  await until(() => server.open.size === 3);
+  const ask = (): Promise<Uint8Array> =>
+    new Promise((resolve, reject) =>
+      transport.call({ ...client.peerCall(VOTE), voterId: -2 }, { resolve, reject }),
+    );
+  for (let count = 0; count < 8; count++) await ask();
+  expect(server.accepted).toBe(3 + 4);
+  client.tick();
+  await until(() => server.open.size === 3 + 1);
+  for (let count = 0; count < 2; count++) await ask();
+  expect(server.accepted).toBe(3 + 5);
+  expect(client.lines).toEqual([]);
+});
+
 test("a change that could not be sent to an unreachable peer is reported as not executed", async () => {
   const client = await Client.create(await Server.start());
   [client.port = 0] = await freePorts(1);

@@ -227,6 +227,29 @@ test("an empty controller with another node id or cluster id does not count", as
   });
 });
 
+test.each([
+  [["empty", "empty", "log"], "all:1", []],
+  [["empty", "down", "log"], "all:1", []],
+  [["empty", "down once", "empty"], null, ["down"]],
+])("a bootstrap name that leads to %j is asked at each address", async (servers, found, waits) => {
+  const reasons: string[] = [];
+  const address = await findLog({
+    clusterId: "cluster",
+    others: [{ host: "all", port: 1 }],
+    async identify({ turn = 0, isExact }) {
+      expect(isExact).toBe(true);
+      const server = servers[turn % servers.length];
+      if (server === "down" || (server === "down once" && reasons.length === 0))
+        throw new Error("down");
+      const generation = server === "log" ? 0 : null;
+      return { nodeId: turn, clusterId: "cluster", generation, refusal: null };
+    },
+    onWaiting: (_, reason) => reasons.push(reason),
+    pauseMs: 0,
+  });
+  expect([address, reasons]).toEqual([found, waits]);
+});
+
 test("a container that runs another command is healthy", async () => {
   expect(await containerHealth({})).toMatchObject({ isAlive: true, isReady: true });
 });

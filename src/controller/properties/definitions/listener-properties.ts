@@ -46,7 +46,7 @@ export const NODE_PROPERTIES = {
   },
   "controller.quorum.bootstrap.servers": {
     byDefault: null,
-    doc: "The addresses at which this controller finds a dynamic quorum, as `<host>:<port>`, separated by commas.",
+    doc: "The addresses at which this controller finds a dynamic quorum, as `<host>:<port>`, separated by commas. [One name can stand for all controllers](../operating/voters.md#one-name-for-all-controllers).",
   },
   "controller.quorum.voters": {
     byDefault: null,

@@ -72,9 +72,9 @@ export async function configsOfBrokers(s: Scenario): Promise<void> {
   await s.run("controllers", `${alter} --entity-name twelve --add-config log.retention.ms=1`);
   await s.run("controllers", `${alter} --entity-name 12 --add-config nosuch.config=1`);
   await s.run("controllers", `${alter} --entity-name 12 --add-config num.io.threads=many`);
-  await s.run("controllers", `${alter} --entity-name 1 --add-config max.connections=400`);
+  await s.run("controllers", `${alter} --entity-name 1 --add-config log.retention.bytes=400`);
   await s.run("controllers", "kafka-configs --describe --entity-type brokers --entity-name 1");
-  await s.run("controllers", `${alter} --entity-name 1 --delete-config max.connections`);
+  await s.run("controllers", `${alter} --entity-name 1 --delete-config log.retention.bytes`);
   await s.run(
     12,
     `${alter} --entity-name 12 --add-config listener.name.sasl.ssl.keystore.password=hidden`,
