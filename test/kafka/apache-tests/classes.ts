@@ -103,7 +103,7 @@ const OMITTED_METHODS: Readonly<Record<string, Readonly<Record<string, string>>>
     testTimedOutHeartbeats: "pauses the event queue",
   },
   "org.apache.kafka.server.BootstrapControllersIntegrationTest": {
-    "testIncrementalAlterConfigsBy.*": "reads a metric without waiting for it",
+    "testIncrementalAlterConfigsBy.*": "sets and examines the connection limit of a controller",
   },
   "kafka.server.ControllerMutationQuotaTest": { testQuotaMetric: "reads a metric" },
 };

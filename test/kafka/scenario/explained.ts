@@ -75,9 +75,4 @@ export const EXPLAINED: readonly Explanation[] = [
     apache: /^exit 0$|^out Completed updating config for broker-logger 1\.$/,
     quorate: /^exit 1$|^err Invalid broker logger\(s\): kafka\.server\.ControllerApis$/,
   },
-  {
-    row: "DescribeConfigs of a controller",
-    step: /controllers> kafka-configs --describe --entity-type brokers/,
-    rewrite: [/, DEFAULT_CONFIG:max\.connections=2147483647/, ""],
-  },
 ];
