@@ -69,10 +69,12 @@ quorate broker maintenance disable 12 --wait
 quorate broker unregister 13
 quorate rebalance --execute --rate 100MiB
 quorate rebalance --save plan.json
+quorate rebalance --topics orders,payments --to 14,15
 quorate reassignment list
 quorate reassignment pause
 quorate reassignment resume
 quorate reassignment rate 200MiB
+quorate reassignment repair --execute --wait
 quorate reassignment export orders >orders.json
 quorate reassignment apply orders.json --execute --wait
 quorate reassignment start orders 0 --replicas 11,12,14
@@ -162,6 +164,7 @@ export const OWN_STATUSES: Readonly<Record<string, Readonly<Record<number, strin
   "quorate rebalance": CANCELLED,
   "quorate topic alter": CANCELLED,
   "quorate reassignment apply": CANCELLED,
+  "quorate reassignment repair": CANCELLED,
   "quorate reassignment list": CANCELLED,
   "quorate status": { 2: "a controller needs attention", 3: "changes cannot be committed" },
   "quorate doctor": {

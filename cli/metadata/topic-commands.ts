@@ -56,7 +56,15 @@ export function addTopicCommands(program: Command): void {
     .addOption(
       new Option("--partitions <count>", "new total number of partitions; it can never be lowered")
         .argParser(integerOf)
-        .conflicts(["replicationFactor", "execute", "rate", "movesPerBroker", "save"]),
+        .conflicts([
+          "replicationFactor",
+          "execute",
+          "rate",
+          "movesPerBroker",
+          "save",
+          "to",
+          "accept",
+        ]),
     )
     .addOption(dryRunOption().conflicts("execute"))
     .option(

@@ -3,11 +3,10 @@
 import type { Command } from "commander";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { brokerList, capitalized } from "../../client/sentences/words.ts";
-import { integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { CommandError, ExitStatus } from "../command/exit-status.ts";
 import { changeOutput, type Output } from "../command/output.ts";
-import { type PlanOptions, withPlanOptions } from "./operation-options.ts";
+import { addIds, type PlanOptions, withTopicOptions } from "./operation-options.ts";
 import { runPlan } from "./run-plan.ts";
 
 export function addDecommissionCommands(broker: Command): void {
@@ -17,7 +16,7 @@ export function addDecommissionCommands(broker: Command): void {
       "node ids of the brokers",
       addIds,
     );
-  withPlanOptions(
+  withTopicOptions(
     add(
       "decommission",
       "move all replicas off brokers so that they can be retired; also works for dead brokers",
@@ -45,8 +44,4 @@ async function recommission(client: QuorateClient, ids: readonly number[]): Prom
     `${capitalized(brokerList(ids))} can get replicas again. \`quorate rebalance\` moves some there.`,
     { broker_ids: ids },
   );
-}
-
-function addIds(text: string, before: readonly number[] = []): number[] {
-  return [...new Set([...before, ...text.split(",").map(integerOf)])];
 }

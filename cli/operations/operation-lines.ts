@@ -27,9 +27,29 @@ export function planLines(plan: KafkaReassignmentPlan): string[] {
     `Rack violations       ${changeText(plan.rack_violations_before, plan.rack_violations_after)}`,
     `Blocked partitions    ${grouped(plan.blocked_count)}`,
     ...blockerLines(plan),
+    ...(plan.skipped_count === 0
+      ? []
+      : [`Skipped partitions    ${partitionList(plan.skipped_count, plan.skipped_partitions)}`]),
     "",
     ...plan.warnings,
+    ...plan.risks.flatMap(({ risk, message, partition_count: count, partitions }) => [
+      "",
+      `Risk ${risk}: ${message}`,
+      ...(count === 0 ? [] : [`Affected partitions   ${partitionList(count, partitions)}`]),
+    ]),
   ];
+}
+
+/** "3: logs/0, logs/1, ...". */
+function partitionList(
+  count: number,
+  partitions: KafkaReassignmentPlan["skipped_partitions"],
+): string {
+  const names = partitions
+    .filter(({ topic_name }) => topic_name !== null)
+    .slice(0, MAX_BLOCKERS)
+    .map(placeOf);
+  return `${grouped(count)}:${[...names, ...(names.length < count ? [" ..."] : [])].join()}`;
 }
 
 export function operationLines(operation: KafkaOperation): string[] {

@@ -2,11 +2,13 @@
 
 import { type Command, InvalidArgumentError } from "commander";
 import { MAX_ACTIVE_MOVES } from "../../src/state/operations/move-steps.ts";
-import { countUpTo } from "../command/arguments.ts";
+import { RISKS, type RiskName } from "../../src/state/planning/plan.ts";
+import { countUpTo, integerOf } from "../command/arguments.ts";
 import { usageError } from "../command/exit-status.ts";
 
 export interface ExecuteOptions {
   readonly execute?: boolean;
+  readonly accept?: readonly RiskName[];
   readonly wait?: boolean;
   readonly rate?: number;
   readonly movesPerBroker?: number;
@@ -14,6 +16,9 @@ export interface ExecuteOptions {
 
 export interface PlanOptions extends ExecuteOptions {
   readonly save?: string;
+  readonly topics?: readonly string[];
+  readonly excludeTopics?: readonly string[];
+  readonly to?: readonly number[];
 }
 
 const UNIT_BYTES = new Map([
@@ -40,9 +45,28 @@ export function rateOf(text: string): number {
   );
 }
 
+function addRisks(text: string, before: readonly RiskName[] = []): RiskName[] {
+  const names = text.split(",").map((word) => RISKS.find((name) => name === word));
+  if (names.every((name) => name !== undefined)) return [...new Set([...before, ...names])];
+  throw new InvalidArgumentError(`Allowed: ${RISKS.join(", ")}.`);
+}
+
+export function addIds(text: string, before: readonly number[] = []): number[] {
+  return [...new Set([...before, ...text.split(",").map(integerOf)])];
+}
+
+function addNames(text: string, before: readonly string[] = []): string[] {
+  return [...new Set([...before, ...text.split(",")])];
+}
+
 export function withExecuteOptions(command: Command): Command {
   return command
     .option("--execute", "start the moves; without it the command only prints the plan")
+    .option(
+      "--accept <risks>",
+      `start despite these risks, which the plan explains (separated by commas): ${RISKS.join(", ")}`,
+      addRisks,
+    )
     .option("--wait", "show the progress until the operation has ended")
     .option("--rate <size>", `${RATE_HELP} (default: 50MiB)`, rateOf)
     .option(
@@ -60,8 +84,23 @@ export function withExecuteOptions(command: Command): Command {
 }
 
 export function withPlanOptions(command: Command): Command {
-  return withExecuteOptions(command).option(
-    "--save <file>",
-    "write the moves to a file for kafka-reassign-partitions.sh",
-  );
+  return withExecuteOptions(command)
+    .option("--to <id,...>", "the only brokers that may get new replicas", addIds)
+    .option("--save <file>", "write the moves to a file for kafka-reassign-partitions.sh");
+}
+
+/** For the commands that can change several topics. */
+export function withTopicOptions(command: Command): Command {
+  return withPlanOptions(command)
+    .option("--topics <name,...>", "change only these topics", addNames)
+    .option("--exclude-topics <name,...>", "do not change these topics", addNames);
+}
+
+/** The fields of a request that limit a plan. */
+export function scopeOf({ topics, excludeTopics, to }: PlanOptions) {
+  return {
+    ...(topics && { topics }),
+    ...(excludeTopics && { exclude_topics: excludeTopics }),
+    ...(to && { to_broker_ids: to }),
+  };
 }

@@ -8,7 +8,8 @@ import type {
 } from "../../client/quorate-client.ts";
 import { operationTitle, rateText } from "../../client/sentences/operations.ts";
 import { counted, duration } from "../../client/sentences/words.ts";
-import { UNKNOWN_TOPIC } from "../../host/output/explain.ts";
+import { explain, UNKNOWN_TOPIC } from "../../host/output/explain.ts";
+import { RISKS, type RiskName } from "../../src/state/planning/plan.ts";
 import { integerOf, partitionOf, TOPIC_OR_PARTITION } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
@@ -22,13 +23,13 @@ import {
   RATE_HELP,
   rateOf,
   withExecuteOptions,
-  withPlanOptions,
+  withTopicOptions,
 } from "./operation-options.ts";
 import { NOT_STARTED, runPlan, startOperation } from "./run-plan.ts";
 import { waitForOperation } from "./wait-for-operation.ts";
 
 export function addReassignmentCommands(program: Command): void {
-  withPlanOptions(
+  withTopicOptions(
     addClientCommand(
       program,
       "rebalance",
@@ -53,6 +54,9 @@ export function addReassignmentCommands(program: Command): void {
     .argument("[topic]", `${TOPIC_OR_PARTITION}; omit it to cancel the running operation`)
     .argument("[partition]", "index of the partition", integerOf)
     .action(run(cancel));
+  withTopicOptions(
+    add("repair", "replace only the replicas that failed disks have taken offline"),
+  ).action(run((client, options: PlanOptions) => runPlan(client, { goal: "repair" }, options)));
   add("export", "print the current replicas in the format of kafka-reassign-partitions.sh")
     .argument("[topic...]", "names of topics (default: all that you may describe)")
     .action(run(exportAssignments));
@@ -165,7 +169,9 @@ async function applyFile(
 ): Promise<Output> {
   const assignments = readAssignmentFile(path);
   const goal = { goal: "assignments", assignments } as const;
-  await client.operations.start({ ...goal, validate_only: true });
+  const validate = (accept: readonly RiskName[] = []) =>
+    client.operations.start({ ...goal, accept, validate_only: true });
+  await validate(RISKS);
   const targets = new Map(assignments.map((one) => [nameOf(one), one.replicas]));
   const partitions = await readPartitions(
     client,
@@ -193,8 +199,10 @@ async function applyFile(
     note(
       `Warning: the file lowers the replication factor of ${counted(lowered.length, "partition")}.`,
     );
-  if (!options.execute)
+  if (!options.execute) {
+    await validate(options.accept).catch((error: unknown) => note(`Warning: ${explain(error)}`));
     return moves.length === 0 ? table : { ...table, lines: [...table.lines, NOT_STARTED] };
+  }
   for (const line of table.lines) report(line);
   return startOperation(client, goal, options);
 }

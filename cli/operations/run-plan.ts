@@ -14,7 +14,7 @@ import { CommandError, ExitStatus } from "../command/exit-status.ts";
 import { isJson, note, type Output, report } from "../command/output.ts";
 import { assignmentFile } from "./assignment-file.ts";
 import { planLines } from "./operation-lines.ts";
-import type { ExecuteOptions, PlanOptions } from "./operation-options.ts";
+import { type ExecuteOptions, type PlanOptions, scopeOf } from "./operation-options.ts";
 import { waitForOperation } from "./wait-for-operation.ts";
 
 export const NOT_STARTED = "Nothing was changed. Add --execute to start.";
@@ -22,10 +22,11 @@ export const NOT_STARTED = "Nothing was changed. Add --execute to start.";
 /** The JSON form of the result is the plan, or with `--execute` the operation. */
 export async function runPlan(
   client: QuorateClient,
-  goal: PlanGoal,
+  purpose: PlanGoal,
   options: PlanOptions,
 ): Promise<Output> {
   const { save, execute } = options;
+  const goal = { ...purpose, ...scopeOf(options) };
   showProgress("Planning");
   const plan = await readPlan(client, goal, save !== undefined || (isJson() && !execute));
   if (!isJson() || execute) for (const line of planLines(plan)) report(line);
@@ -43,10 +44,11 @@ export async function runPlan(
 export async function startOperation(
   client: QuorateClient,
   goal: StartOperationRequest,
-  { rate, movesPerBroker, wait }: ExecuteOptions,
+  { accept, rate, movesPerBroker, wait }: ExecuteOptions,
 ): Promise<Output> {
   const { value } = await client.operations.start({
     ...goal,
+    accept,
     rate_bytes_per_second: rate,
     max_moves_per_broker: movesPerBroker,
   });

@@ -57,9 +57,10 @@ function resultLines(operation: KafkaOperation): string[] {
     state === "completed" ? broker_ids.filter((id) => leaving_broker_ids.includes(id)) : [];
   return [
     `The ${operationTitle(operation)} is ${state}: ${operationProgress(operation)}.`,
-    ...emptyIds.map(
-      (id) =>
-        `Broker ${id} is empty and safe to stop. Once it has stopped, run \`quorate broker unregister ${id}\`.`,
+    ...emptyIds.map((id) =>
+      operation.is_limited_to_topics
+        ? `Broker ${id} keeps its replicas of the other topics. Before you stop it, decommission it without --topics and --exclude-topics.`
+        : `Broker ${id} is empty and safe to stop. Once it has stopped, run \`quorate broker unregister ${id}\`.`,
     ),
   ];
 }

@@ -379,7 +379,7 @@ export class BrokersEndpoints extends Area {
 
   /**
    * Decommission a broker. Starts an operation that moves all replicas to other brokers. It
-   * neither stops nor unregisters a broker.
+   * neither stops nor unregisters a broker. To accept a risk, use POST operations.
    * @returns Started.
    */
   decommission(
@@ -488,7 +488,7 @@ export class BrokersEndpoints extends Area {
 
   /**
    * Decommission several brokers. Starts an operation that moves all replicas to other
-   * brokers. It neither stops nor unregisters a broker.
+   * brokers. It neither stops nor unregisters a broker. To accept a risk, use POST operations.
    * @returns Started.
    */
   decommissionMany(

@@ -10,14 +10,24 @@ import { type ApiResponse, mapValue } from "../http/api-response.ts";
 import type { CallOptions, ListOptions, ReadOptions } from "../http/call-options.ts";
 import { OperationsEndpoints } from "./generated.ts";
 
+interface Destinations {
+  readonly to_broker_ids?: readonly number[] | undefined;
+}
+
+/** Limits a plan to some topics, and to the brokers that may get new replicas. */
+interface Scope extends Destinations {
+  readonly topics?: readonly string[] | undefined;
+  readonly exclude_topics?: readonly string[] | undefined;
+}
+
 export type PlanGoal =
-  | { readonly goal: "decommission"; readonly broker_ids: readonly number[] }
-  | { readonly goal: "rebalance" }
-  | {
+  | ({ readonly goal: "decommission"; readonly broker_ids: readonly number[] } & Scope)
+  | ({ readonly goal: "rebalance" | "repair" } & Scope)
+  | ({
       readonly goal: "replication-factor";
       readonly topic_name: string;
       readonly replication_factor: number;
-    };
+    } & Destinations);
 
 /** A large plan takes seconds, and may wait for other plans. */
 const PLAN_WAIT_MS = 60_000;
@@ -26,8 +36,12 @@ const UUID_BYTES = 16;
 export class OperationsArea extends OperationsEndpoints {
   /** The moves that reach a goal. Each page also has the summary of the plan. Changes nothing. */
   plan(goal: PlanGoal, options: ListOptions = {}): Listing<KafkaReassignmentPlan> {
-    const query =
-      goal.goal === "decommission" ? { ...goal, broker_ids: goal.broker_ids.join() } : goal;
+    const query = Object.fromEntries(
+      Object.entries(goal).map(([name, value]) => [
+        name,
+        Array.isArray(value) ? value.join() : value,
+      ]),
+    );
     return this.calls.list("getReassignmentPlan", { query, waitMs: PLAN_WAIT_MS }, options);
   }
 

@@ -245,6 +245,10 @@ export interface LogRecordData {
       readonly partitionIndex: number;
       readonly reason: string;
     }[];
+    readonly topics?: readonly string[];
+    readonly excludeTopics?: readonly string[];
+    readonly toBrokerIds?: readonly number[];
+    readonly acceptedRisks?: readonly string[];
   };
   readonly OPERATION_TARGETS_RECORD: {
     readonly page: number;

@@ -1206,9 +1206,18 @@ export interface KafkaOperation {
   /** The id of the operation, a Kafka UUID. */
   readonly operation_id: string;
   /** What the moves achieve. */
-  readonly goal: "decommission" | "rebalance" | "replication-factor" | "assignments";
+  readonly goal: "decommission" | "rebalance" | "repair" | "replication-factor" | "assignments";
   /** The brokers to decommission. */
   readonly broker_ids: readonly number[];
+  /**
+   * Whether the operation has topics or exclude_topics. Such a decommission can leave replicas
+   * on its brokers.
+   */
+  readonly is_limited_to_topics: boolean;
+  /** The only brokers that may get new replicas; empty without this limit. */
+  readonly to_broker_ids: readonly number[];
+  /** The risks that the start has accepted. A move with another risk is blocked. */
+  readonly accepted_risks: readonly string[];
   /** Null without a topic that the caller may describe. */
   readonly topic_name: string | null;
   /** For the goal replication-factor: the new number of replicas of each partition. */
@@ -1304,6 +1313,8 @@ export interface KafkaReassignmentPlan {
     readonly broker_id: number;
     /** The rack of the broker; null without one. */
     readonly rack: string | null;
+    /** Whether the plan may give the broker new replicas. */
+    readonly can_receive_replicas: boolean;
     /** The number of replicas on the broker now. */
     readonly replicas_before: number;
     /** The number of replicas on the broker after the moves. */
@@ -1323,6 +1334,34 @@ export interface KafkaReassignmentPlan {
     readonly partition_id: number | null;
     /** Why the partition cannot move. */
     readonly reason: string;
+  }[];
+  /**
+   * The partitions that a rebalance leaves alone, because they have fewer replicas than
+   * min.insync.replicas.
+   */
+  readonly skipped_count: number;
+  /** The first 1,000 of these partitions. */
+  readonly skipped_partitions: readonly {
+    /** Null without a topic that the caller may describe. */
+    readonly topic_name: string | null;
+    /** The index of the partition in its topic. */
+    readonly partition_id: number | null;
+  }[];
+  /** The harm that the moves would do. The operation starts only if all risks are accepted. */
+  readonly risks: readonly {
+    /** The name with which a start accepts the risk. */
+    readonly risk: "outage" | "rack-spread" | "mixed-racks";
+    /** The harm, and how to avoid it. */
+    readonly message: string;
+    /** The affected partitions; 0 for mixed-racks. */
+    readonly partition_count: number;
+    /** The first 1,000 of these partitions. */
+    readonly partitions: readonly {
+      /** Null without a topic that the caller may describe. */
+      readonly topic_name: string | null;
+      /** The index of the partition in its topic. */
+      readonly partition_id: number | null;
+    }[];
   }[];
   /** What to consider before the plan is executed. */
   readonly warnings: readonly string[];
@@ -2883,14 +2922,23 @@ export interface ElectLeadersRequest {
 /**
  * The request body of startOperation ("Start an operation"). The goal decommission takes
  * broker_ids, replication-factor takes topic_name and replication_factor, and assignments
- * takes assignments. Refused during another operation, and in a quorum with Apache
+ * takes assignments. The goal repair replaces the replicas on failed disks. Refused during
+ * another operation, with a risk that is not accepted, and in a quorum with Apache
  * controllers.
  */
 export interface StartOperationRequest {
   /** What the moves achieve. */
-  readonly goal: "decommission" | "rebalance" | "replication-factor" | "assignments";
+  readonly goal: "decommission" | "rebalance" | "repair" | "replication-factor" | "assignments";
   /** The brokers to decommission. */
   readonly broker_ids?: readonly number[] | null | undefined;
+  /** The only topics that may change. */
+  readonly topics?: readonly string[] | null | undefined;
+  /** The topics that must not change. */
+  readonly exclude_topics?: readonly string[] | null | undefined;
+  /** The only brokers that may get new replicas. */
+  readonly to_broker_ids?: readonly number[] | null | undefined;
+  /** The risks of the plan that do not stop the start. */
+  readonly accept?: readonly ("outage" | "rack-spread" | "mixed-racks")[] | null | undefined;
   /** The name of the topic. */
   readonly topic_name?: string | undefined;
   /** For the goal replication-factor: the new number of replicas of each partition. */
@@ -2941,7 +2989,7 @@ export interface RecommissionBrokersRequest {
 /**
  * The request body of decommissionBrokers ("Decommission several brokers"). Starts an
  * operation that moves all replicas to other brokers. It neither stops nor unregisters a
- * broker.
+ * broker. To accept a risk, use POST operations.
  */
 export interface DecommissionBrokersRequest {
   /** The brokers to decommission. */

@@ -10,6 +10,8 @@ export function operationTitle(operation: KafkaOperation): string {
       return `decommission of ${brokerList(operation.broker_ids)}`;
     case "rebalance":
       return "rebalance";
+    case "repair":
+      return "repair of replicas on failed disks";
     case "replication-factor":
       return `change of ${operation.topic_name ?? "a topic"} to replication factor ${operation.replication_factor}`;
     case "assignments":

@@ -13,13 +13,31 @@ import {
   withWhat,
 } from "../../limits/call-input.ts";
 import type { OperationStatus } from "../../state/operations/operation-status.ts";
-import type { Move, Plan } from "../../state/planning/plan.ts";
+import { type Move, type Plan, RISKS, type Risk } from "../../state/planning/plan.ts";
+
+/** Each OperationRecord repeats the names of the scope. */
+export const MAX_SCOPE_TOPICS = 100;
+const TOPIC_NAMES = v.pipe(
+  listOf(v.pipe(v.string(), v.maxLength(249))),
+  v.maxLength(MAX_SCOPE_TOPICS),
+);
+const DESTINATIONS = { toBrokerIds: v.optional(listOf(int32)) };
+const SCOPE = {
+  topics: v.optional(TOPIC_NAMES),
+  excludeTopics: v.optional(TOPIC_NAMES),
+  ...DESTINATIONS,
+};
 
 /** A goal of the planner, with the name of a topic in place of its id. */
 export const PLAN_GOAL = v.variant("kind", [
-  withKind("decommission", { brokerIds: listOf(int32) }),
-  withKind("rebalance", {}),
-  withKind("replication-factor", { topic: shortText, replicationFactor: integer(1, 2 ** 15 - 1) }),
+  withKind("decommission", { brokerIds: listOf(int32), ...SCOPE }),
+  withKind("rebalance", SCOPE),
+  withKind("repair", SCOPE),
+  withKind("replication-factor", {
+    topic: shortText,
+    replicationFactor: integer(1, 2 ** 15 - 1),
+    ...DESTINATIONS,
+  }),
 ]);
 export type PlanGoal = v.InferOutput<typeof PLAN_GOAL>;
 
@@ -35,6 +53,7 @@ export const REQUESTED_CHANGE = v.variant("what", [
   withWhat("start", {
     operationId: v.pipe(v.string(), v.check(isUuid)),
     goal: REQUESTED_GOAL,
+    accept: v.optional(listOf(v.picklist(RISKS))),
     rateBytesPerSecond: v.optional(natural),
     maxMovesPerBroker: v.optional(int32),
     validateOnly: flag,
@@ -60,7 +79,11 @@ export interface PlannedMove extends Omit<Move, "topicId"> {
 }
 
 /** The numbers cover all topics, also those that the caller may not describe. */
-export interface PlanSummary extends Omit<Plan, "moveAt" | "blocked"> {
+export interface PlanSummary extends Omit<Plan, "moveAt" | "blocked" | "skipped" | "risks"> {
+  readonly skipped: readonly VisiblePartition[];
+  readonly risks: readonly (Omit<Risk, "partitions"> & {
+    readonly partitions: readonly VisiblePartition[];
+  })[];
   readonly blockers: readonly Blocker[];
 }
 

@@ -12,7 +12,8 @@ import {
 import { APACHE_ADVICE } from "../../state/operations/operation.ts";
 import type { OperationStatus } from "../../state/operations/operation-status.ts";
 import { REQUESTED_CHANGE, type RequestedChange } from "../api/operations.ts";
-import { visibleOperation, withTopicId } from "../reads/read-operations.ts";
+import type { Caller } from "../authorization/caller.ts";
+import { mayDescribe, resolvingTopics, visibleOperation } from "../reads/read-operations.ts";
 import { alterCluster } from "../reads/read-permissions.ts";
 import { changeCall, withReply } from "./gateway-change.ts";
 
@@ -43,11 +44,12 @@ export const operationCalls = {
     *decide({ change }, { parts, caller, cause, nowMs }) {
       const { metadata, clock, replica, peerMessages } = parts;
       const { isMixed, description } = peerMessages.apachePeers;
-      const decision = yield* deciding(change, metadata.view(), {
+      const decision = yield* deciding(change, metadata.view(), caller, {
         principal: cause.principal,
         timeMs: clock.timeMs(nowMs),
         epoch: replica.epoch,
         mixedQuorum: isMixed ? description : null,
+        mayDescribe: (topic) => mayDescribe(caller, topic),
       });
       return withReply(withCause(decision, cause), (status) => ({
         operation: visibleOperation(status, caller),
@@ -60,10 +62,14 @@ export const operationCalls = {
 function* deciding(
   change: RequestedChange,
   view: MetadataView,
+  caller: Caller,
   context: OperationContext,
 ): Steps<Decision<OperationStatus | Refusal>> {
   if (change.what !== "start") return yield* decideOperationChange(change, view, context);
-  const goal = change.goal.kind === "assignments" ? change.goal : withTopicId(view, change.goal);
+  const goal =
+    change.goal.kind === "assignments"
+      ? change.goal
+      : yield* resolvingTopics(view, change.goal, caller);
   if (goal instanceof Refusal) return responseOnly(goal);
   const decision = yield* decideOperationChange({ ...change, goal }, view, context);
   return change.validateOnly === true ? responseOnly(decision.response) : decision;

@@ -58,13 +58,24 @@ export const operationReads = {
   }),
 };
 
-/** Refuses an unknown topic. */
-export function withTopicId(view: MetadataView, goal: PlanGoal): Goal | Refusal {
-  if (goal.kind !== "replication-factor") return goal;
-  const { kind, topic, replicationFactor } = goal;
-  const topicId = view.topicByName(topic)?.topicId;
-  if (topicId !== undefined) return { kind, topicId, replicationFactor };
-  return new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${topic} does not exist.`);
+/** Refuses unknown topics. A topic of the scope counts as unknown if the caller may not describe it. */
+export function* resolvingTopics(
+  view: MetadataView,
+  goal: PlanGoal,
+  caller: Caller,
+): Steps<Goal | Refusal> {
+  const unknown = (topic: string) =>
+    new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${topic} does not exist.`);
+  if (goal.kind === "replication-factor") {
+    const { topic, ...rest } = goal;
+    const topicId = view.topicByName(topic)?.topicId;
+    return topicId === undefined ? unknown(topic) : { ...rest, topicId };
+  }
+  for (const topic of [...(goal.topics ?? []), ...(goal.excludeTopics ?? [])]) {
+    if (!mayDescribe(caller, topic) || view.topicByName(topic) === null) return unknown(topic);
+    yield;
+  }
+  return goal;
 }
 
 function* readPlan(
@@ -73,7 +84,7 @@ function* readPlan(
   { caller, plans, nowMs }: ReadContext,
 ): Steps<PlanResult> {
   const { page } = read;
-  const goal = withTopicId(view, read.goal);
+  const goal = yield* resolvingTopics(view, read.goal, caller);
   const plan =
     goal instanceof Refusal
       ? goal
@@ -86,12 +97,23 @@ function* readPlan(
     ...visiblePartition({ topic, partitionIndex }, caller),
     reason: message,
   }));
+  const visible = (all: readonly VisiblePartition[]) =>
+    mapSteps(all, (one) => visiblePartition(one, caller));
+  const skipped = yield* visible(plan.skipped);
+  const risks = [];
+  for (const risk of plan.risks)
+    risks.push({ ...risk, partitions: yield* visible(risk.partitions) });
   const { items: moves, ...position } = yield* takeVisiblePage(movesAfter(view, plan, page.after), {
     limit: page.limit,
     positionOf: ({ topic, partitionIndex }: PlannedMove) => [topic, partitionIndex],
     isVisible: ({ topic }) => mayDescribe(caller, topic),
   });
-  return { progress: "done", summary: { ...numbers, blockers }, moves, ...position };
+  return {
+    progress: "done",
+    summary: { ...numbers, blockers, skipped, risks },
+    moves,
+    ...position,
+  };
 }
 
 function* movesAfter(view: MetadataView, plan: Plan, after: string | null): Iterable<PlannedMove> {
@@ -142,6 +164,6 @@ function visiblePartition(
 }
 
 /** Does not log denials: the caller has not requested these topics. */
-function mayDescribe(caller: Caller, topic: string | null): boolean {
+export function mayDescribe(caller: Caller, topic: string | null): boolean {
   return topic !== null && caller.authorize(onTopic(AclOperation.DESCRIBE, topic), { quiet: true });
 }

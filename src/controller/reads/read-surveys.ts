@@ -11,7 +11,7 @@ import type { PartitionAt, PartitionPosition } from "../../state/model/metadata-
 import { MIN_ISR_CONFIG, MinIsr, searchIncompleteIsrs } from "../../state/partitions/min-isr.ts";
 import { searchPartitions } from "../../state/partitions/partition-steps.ts";
 import { diskProblemOf } from "../../state/partitions/replica-problems.ts";
-import { finalReplicas, rackViolationTest } from "../../state/planning/rack-spread.ts";
+import { finalReplicas, RackRule } from "../../state/planning/rack-spread.ts";
 import { MAX_NAMED_RISKS, type NamedRisk, type ReplicaCounts } from "../api/read-result.ts";
 import { onTopic } from "../authorization/authorization.ts";
 import { partitionPosition, positionText } from "./page-position.ts";
@@ -49,12 +49,12 @@ export const surveyReads = {
     permission: describeCluster,
     *run(view, read) {
       const byId = new SeededMap<number, ReplicaCounts>();
-      const isViolation = rackViolationTest(view);
+      const racks = new RackRule(view);
       let rackViolations = 0;
       const brokerIds = read.brokerId === null ? null : [read.brokerId];
       const search: Search = (position) => searchPartitions(view, brokerIds, position);
       const next = yield* visitingPart(read.from, search, ({ partition }) => {
-        if (isViolation(finalReplicas(partition))) rackViolations += 1;
+        if (racks.isViolation(finalReplicas(partition))) rackViolations += 1;
         for (const brokerId of partition.replicas) {
           const counts: ReplicaCounts = byId.get(brokerId) ?? {
             brokerId,

@@ -49,6 +49,10 @@ export const operationRecord = schema("OperationRecord", "0", "0+", {
     partitionIndex: int32("0+"),
     reason: string("0+"),
   }),
+  topics: array("0+", "string", { tag: 0 }),
+  excludeTopics: array("0+", "string", { tag: 1 }),
+  toBrokerIds: array("0+", "int32", { tag: 2 }),
+  acceptedRisks: array("0+", "string", { tag: 3 }),
 });
 
 /** Stores one page of the assignments that an operator has listed; without targets it deletes the page. An extension record. */

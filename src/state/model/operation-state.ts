@@ -48,7 +48,7 @@ export interface Blocker extends OfPartition {
 
 export interface OperationState {
   readonly operationId: Uuid;
-  readonly kind: "decommission" | "rebalance" | "replication-factor" | "assignments";
+  readonly kind: "decommission" | "rebalance" | "repair" | "replication-factor" | "assignments";
   /** For the history, for example "the decommission of broker 3". */
   readonly description: string;
   /** Of a decommission. */
@@ -56,6 +56,12 @@ export interface OperationState {
   /** Both of a change of the replication factor. */
   readonly topicId: Uuid;
   readonly replicationFactor: number;
+  /** The scope of the goal. An empty list sets no limit. */
+  readonly topics: readonly string[];
+  readonly excludeTopics: readonly string[];
+  readonly toBrokerIds: readonly number[];
+  /** A move with another risk does not start, also if a later plan has it. */
+  readonly acceptedRisks: readonly string[];
   /** The number of pages with the targets of `assignments`. */
   readonly targetPages: number;
   readonly principal: string;

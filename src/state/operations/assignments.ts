@@ -12,8 +12,9 @@ import { configuredMinIsr } from "../partitions/min-isr.ts";
 import { isSameList } from "../partitions/partition-change.ts";
 import { MAX_REPLICATION_FACTOR } from "../partitions/placement.ts";
 import { assignmentRefusal } from "../partitions/replica-assignment.ts";
-import type { Move } from "../planning/plan.ts";
+import type { Move, Risk } from "../planning/plan.ts";
 import { finalReplicas } from "../planning/rack-spread.ts";
+import { RiskCheck } from "../planning/risks.ts";
 import { partitionKey, without } from "./move-steps.ts";
 import type { Assignment } from "./operation.ts";
 
@@ -43,6 +44,18 @@ export function* checkingAssignments(
     yield;
   }
   return [...targets.values()];
+}
+
+/** The risks of checked targets. */
+export function* findingTargetRisks(targets: readonly Target[], view: MetadataView): Steps<Risk[]> {
+  const check = new RiskCheck(view);
+  for (const { topicId, partitionIndex, replicas: to } of targets) {
+    const partition = view.partition(topicId, partitionIndex);
+    if (partition !== null)
+      check.add({ topicId, partitionIndex, from: finalReplicas(partition), to });
+    yield;
+  }
+  return check.risks("To avoid that, list brokers of other racks.");
 }
 
 /** The message of a refusal continues the name of the partition. */

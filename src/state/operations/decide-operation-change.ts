@@ -7,8 +7,11 @@ import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
 import { clipMessage, type Decision, responseOnly } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import { isInProgress, type OperationState, operationRecord } from "../model/operation-state.ts";
-import { checkGoal, destinationsOf } from "../planning/check-goal.ts";
-import { checkingAssignments, targetRecords } from "./assignments.ts";
+import { checkGoal } from "../planning/check-goal.ts";
+import { GoalRules } from "../planning/goal-rules.ts";
+import { RISKS, type RiskName, type Scope } from "../planning/plan.ts";
+import { riskRefusal } from "../planning/risks.ts";
+import { checkingAssignments, findingTargetRisks, targetRecords } from "./assignments.ts";
 import { MAX_ACTIVE_MOVES, without } from "./move-steps.ts";
 import { APACHE_ADVICE, type OperationGoal } from "./operation.ts";
 import { type OperationStatus, statusOf } from "./operation-status.ts";
@@ -21,6 +24,7 @@ interface Start {
   /** Chosen by the caller, so that a repeated request starts nothing. */
   readonly operationId: Uuid;
   readonly goal: OperationGoal;
+  readonly accept?: readonly RiskName[] | undefined;
   /** For each broker and direction; 0 for no throttle. */
   readonly rateBytesPerSecond?: number | undefined;
   /** The limit on the copies that a broker sends at a time, and on those that it receives. */
@@ -42,6 +46,8 @@ export interface OperationContext {
   readonly epoch: number;
   /** The start of a sentence that names the Apache voters; null without any. */
   readonly mixedQuorum: string | null;
+  /** Whether a refusal may name a topic. */
+  readonly mayDescribe: (topic: string) => boolean;
 }
 
 const NO_OPERATION = new Refusal(
@@ -56,7 +62,8 @@ const NOT_BLOCKED = { blockedCount: 0, blockers: [] } as const;
 
 /**
  * Changes only the stored operation; the executor moves the replicas. Each change can be repeated. Error codes: INVALID_REQUEST,
- * REASSIGNMENT_IN_PROGRESS, NO_REASSIGNMENT_IN_PROGRESS, POLICY_VIOLATION (mixed quorum), and those for an impossible goal.
+ * REASSIGNMENT_IN_PROGRESS, NO_REASSIGNMENT_IN_PROGRESS, POLICY_VIOLATION (mixed quorum, or a risk that is not accepted), and those
+ * for an impossible goal.
  */
 export function* decideOperationChange(
   change: OperationChange,
@@ -105,24 +112,30 @@ function* decideStart(
     const message = `Another operation (${last.kind}) is ${last.state}. Wait for its end, or cancel it with \`quorate reassignment cancel\`.`;
     return responseOnly(new Refusal(ErrorCode.REASSIGNMENT_IN_PROGRESS, message));
   }
-  const checked =
+  const targets =
+    goal.kind === "assignments" ? yield* checkingAssignments(goal.partitions, view) : [];
+  if (targets instanceof Refusal) return responseOnly(targets);
+  const risks =
     goal.kind === "assignments"
-      ? yield* checkingAssignments(goal.partitions, view)
+      ? yield* findingTargetRisks(targets, view)
       : yield* checkGoal(view, goal);
-  if (checked instanceof Refusal) return responseOnly(checked);
-  const pages = targetRecords(checked ?? []);
+  if (risks instanceof Refusal) return responseOnly(risks);
+  const refusal = riskRefusal(risks, start.accept ?? [], context.mayDescribe);
+  if (refusal !== null) return responseOnly(refusal);
+  const pages = targetRecords(targets);
   const operation = { ...newOperation(start, view, context), targetPages: pages.length };
   const response = statusOf(operation, view, context.timeMs);
   return { records: [...pages, operationRecord(operation)], atomic: true, response };
 }
 
 function newOperation(
-  { operationId, goal, rateBytesPerSecond, maxMovesPerBroker }: Start,
+  { operationId, goal, accept = [], rateBytesPerSecond, maxMovesPerBroker }: Start,
   view: MetadataView,
   { principal, timeMs, epoch }: OperationContext,
 ): Omit<OperationState, "targetPages"> {
   const brokerIds = goal.kind === "decommission" ? ascending(goal.brokerIds) : [];
-  const destinations = goal.kind === "assignments" ? [] : destinationsOf(view, goal, {});
+  const destinations = goal.kind === "assignments" ? [] : new GoalRules(view, goal).destinations;
+  const scope: Scope = goal.kind === "assignments" ? {} : goal;
   const hasFactor = goal.kind === "replication-factor";
   return {
     operationId,
@@ -131,6 +144,10 @@ function newOperation(
     brokerIds,
     topicId: hasFactor ? goal.topicId : ZERO_UUID,
     replicationFactor: hasFactor ? goal.replicationFactor : 0,
+    topics: scope.topics ?? [],
+    excludeTopics: scope.excludeTopics ?? [],
+    toBrokerIds: ascending(scope.toBrokerIds ?? []),
+    acceptedRisks: RISKS.filter((risk) => accept.includes(risk)),
     principal: clipMessage(principal),
     startedMs: timeMs,
     endedMs: -1,
@@ -158,6 +175,8 @@ function descriptionOf(goal: OperationGoal, view: MetadataView): string {
     }
     case "rebalance":
       return "the rebalance";
+    case "repair":
+      return "the repair of replicas on failed disks";
     case "replication-factor":
       return `the change of topic ${view.topicById(goal.topicId)?.name} to replication factor ${goal.replicationFactor}`;
     case "assignments":

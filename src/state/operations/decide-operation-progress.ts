@@ -14,8 +14,9 @@ import { reassignmentTo } from "../partitions/partition-reassignment.ts";
 import { defaultDirectory } from "../partitions/replica-assignment.ts";
 import { TopicRuleCache } from "../partitions/topic-rules.ts";
 import { targetRecords } from "./assignments.ts";
+import { acceptedSteps } from "./move-order.ts";
 import type { Selection } from "./move-queue.ts";
-import { CopySlots, nextStep, partitionKey, progressOf } from "./move-steps.ts";
+import { CopySlots, partitionKey, progressOf } from "./move-steps.ts";
 import { operationCause } from "./operation.ts";
 import { decideThrottles } from "./throttles.ts";
 
@@ -118,10 +119,11 @@ export function canRevert(partition: PartitionState): boolean {
 function* starting(progress: Progress, selection: Selection, startedMs: number): Steps<number[]> {
   const { view, next, moves, slots, changes } = progress;
   const directoryOf = (replica: number) => defaultDirectory(view, replica);
+  const stepOf = acceptedSteps(view, next);
   const started: number[] = [];
   for (const [index, move] of selection.moves) {
     yield;
-    const step = nextStep(view, move);
+    const step = stepOf(move);
     if (step.kind !== "ready" || changes.has(partitionKey(move)) || !slots.take(step)) continue;
     const { partition, to, destination } = step;
     const position = { topicId: move.topicId, partitionIndex: move.partitionIndex };

@@ -1,19 +1,21 @@
 /** The planned moves of an operation that have not started. They exist only in the memory of the active controller. */
 
 import { present } from "../../base/assert.ts";
+import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import { ZERO_UUID } from "../../base/uuid.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import type { Blocker, OperationState } from "../model/operation-state.ts";
-import { configuredMinIsr } from "../partitions/min-isr.ts";
+import { configuredMinIsr, MinIsr } from "../partitions/min-isr.ts";
 import type { Move, Plan } from "../planning/plan.ts";
 import { planMoves } from "../planning/plan-moves.ts";
+import { unacceptedReason } from "../planning/risks.ts";
 import { findingAssignedMoves } from "./assignments.ts";
+import { acceptedSteps, DANGERS, dangerOf } from "./move-order.ts";
 import {
   CopySlots,
   FOREIGN_REASSIGNMENT,
-  nextStep,
   partitionKey,
   progressOf,
   without,
@@ -106,28 +108,65 @@ export class MoveQueue {
     selection: Selection,
   ): Steps<void> {
     const { slots, copying } = yield* countingCopies(view, operation);
-    for (const index of this.#indexes()) {
-      if (slots.isFull || selection.moves.size >= MAX_SELECTED) return;
-      if (index === null) {
+    if (slots.isFull) return;
+    const stepOf = acceptedSteps(view, operation);
+    const groups = yield* this.#groupingByDanger(view, operation, plan);
+    for (const indexes of groups) {
+      // A more urgent move that lacks a slot must reach `take`, so that the slot is reserved for it.
+      const isLast = indexes === groups.at(-1);
+      const isExcluded = (move: Move) =>
+        (isLast && lacksSlot(move, slots)) || copying.has(partitionKey(move));
+      const offer = (index: number, move: Move): void => {
+        const step = stepOf(move);
+        if (step.kind === "obsolete") this.remove(index);
+        else if (step.kind === "blocked") selection.block(move, step.reason);
+        else if (slots.take(step)) selection.moves.set(index, move);
+      };
+      for (const index of indexes) {
+        if (slots.isFull || selection.moves.size >= MAX_SELECTED) return;
+        if (index !== null) {
+          const move = plan.moveAt(index);
+          if (isExcluded(move)) continue;
+          offer(index, move);
+        }
         yield;
-        continue;
       }
-      const move = plan.moveAt(index);
-      if (lacksSlot(move, slots) || copying.has(partitionKey(move))) continue;
-      const step = nextStep(view, move);
-      if (step.kind === "obsolete") this.remove(index);
-      else if (step.kind === "blocked") selection.block(move, step.reason);
-      else if (slots.take(step)) selection.moves.set(index, move);
-      yield;
+      slots.reserveAwaited();
     }
   }
 
+  /** The indexes of the waiting moves for each of the `DANGERS` that occurs, in the form of `#indexes`. */
+  *#groupingByDanger(
+    view: MetadataView,
+    { kind }: OperationState,
+    plan: PlannedMoves,
+  ): Steps<Iterable<number | null>[]> {
+    // A rebalance repairs nothing, and has the most moves to inspect.
+    if (kind === "rebalance" || view.markedCounts().underReplicatedPartitions === 0)
+      return [this.#indexes()];
+    const minIsr = new MinIsr(view);
+    const dangers = new Uint8Array(plan.moveCount);
+    const found = new Set<number>();
+    for (const index of this.#indexes()) {
+      yield;
+      if (index === null) continue;
+      const { topicId, partitionIndex } = plan.moveAt(index);
+      const partition = view.partition(topicId, partitionIndex);
+      const danger = DANGERS.indexOf(
+        partition === null ? "none" : dangerOf({ topicId, partition }, minIsr),
+      );
+      dangers[index] = danger;
+      found.add(danger);
+    }
+    return [...found].sort().map((danger) => this.#indexes((index) => dangers[index] === danger));
+  }
+
   /** The indexes of the waiting moves, with null where the caller can pause. */
-  *#indexes(): Iterable<number | null> {
+  *#indexes(matches = (_index: number) => true): Iterable<number | null> {
     let found = 0;
     for (let index = 0; index < this.#removed.length; index++) {
       if (index % FINISHED_PER_STEP === 0) yield null;
-      if (this.#removed[index] === 1) continue;
+      if (this.#removed[index] === 1 || !matches(index)) continue;
       found += 1;
       if (found % SKIPPED_PER_STEP === 0) yield null;
       yield index;
@@ -140,11 +179,14 @@ function* planning(view: MetadataView, operation: OperationState): Steps<Planned
   if (kind === "assignments")
     return listed(yield* findingAssignedMoves(view, operation.targetPages));
   if (kind === "replication-factor" && view.topicById(topicId) === null) return listed([]);
-  return yield* planMoves(
-    view,
-    { kind, brokerIds, topicId, replicationFactor },
-    { destinationIds },
-  );
+  const { topics, excludeTopics, toBrokerIds, acceptedRisks } = operation;
+  const goal = { kind, brokerIds, topicId, replicationFactor, topics, excludeTopics, toBrokerIds };
+  const plan = yield* planMoves(view, goal, { destinationIds });
+  if (plan instanceof Refusal || plan.copies === 0) return plan;
+  // The other risks hold back only the moves that have them.
+  const mixed = plan.risks.find(({ risk }) => risk === "mixed-racks");
+  if (mixed === undefined || acceptedRisks.includes(mixed.risk)) return plan;
+  return new Refusal(ErrorCode.POLICY_VIOLATION, unacceptedReason(mixed.risk, mixed.message));
 }
 
 function listed(moves: readonly Move[]): PlannedMoves {

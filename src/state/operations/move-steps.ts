@@ -135,6 +135,8 @@ export class CopySlots {
   readonly #maxPerBroker: number;
   readonly #sent = new Map<number, number>();
   readonly #received = new Map<number, number>();
+  /** The sources and destinations of the steps that `take` has refused. */
+  readonly #awaited = { sources: new Set<number>(), destinations: new Set<number>() };
   #count = 0;
 
   constructor(maxPerBroker: number) {
@@ -163,9 +165,22 @@ export class CopySlots {
   /** Counts the copy of a step. Returns false if the step has to wait for a free slot. */
   take({ partition: { leader }, destination }: ReadyStep): boolean {
     if (destination === undefined) return true;
-    if (this.isFull || !this.canSend(leader) || !this.canReceive(destination)) return false;
+    if (this.isFull || !this.canSend(leader) || !this.canReceive(destination)) {
+      this.#awaited.sources.add(leader);
+      this.#awaited.destinations.add(destination);
+      return false;
+    }
     this.add({ leader, addingReplicas: [destination] });
     return true;
+  }
+
+  /**
+   * Keeps the free slots of the steps that wait. A step needs a slot on two brokers at once, and would wait to the end if less
+   * urgent steps took each slot as it becomes free.
+   */
+  reserveAwaited(): void {
+    for (const id of this.#awaited.sources) this.#sent.set(id, this.#maxPerBroker);
+    for (const id of this.#awaited.destinations) this.#received.set(id, this.#maxPerBroker);
   }
 }
 

@@ -30,6 +30,8 @@ type Stored =
   | "operationId"
   | "kind"
   | "brokerIds"
+  | "toBrokerIds"
+  | "acceptedRisks"
   | "state"
   | "pauseReason"
   | "principal"
@@ -44,6 +46,8 @@ export interface OperationStatus extends Pick<OperationState, Stored> {
   /** Both are null unless the operation changes a replication factor; the topic also after its deletion. */
   readonly topic: string | null;
   readonly replicationFactor: number | null;
+  /** Whether the scope leaves out topics. A decommission then does not empty its brokers. */
+  readonly isLimitedToTopics: boolean;
   readonly endedMs: number | null;
   /** Includes active and blocked moves; null before the first plan. */
   readonly remainingMoves: number | null;
@@ -69,6 +73,9 @@ export function statusOf(
     operationId: operation.operationId,
     kind,
     brokerIds: operation.brokerIds,
+    toBrokerIds: operation.toBrokerIds,
+    isLimitedToTopics: operation.topics.length + operation.excludeTopics.length > 0,
+    acceptedRisks: operation.acceptedRisks,
     topic: hasFactor ? (view.topicById(operation.topicId)?.name ?? null) : null,
     replicationFactor: hasFactor ? operation.replicationFactor : null,
     state: operation.state,

@@ -38,9 +38,13 @@ export class MinIsr {
 
   /** The value that the leader applies: the config, but at most the number of replicas, including those that are being added. */
   of({ topicId, partition }: Pick<PartitionAt, "topicId" | "partition">): number {
+    return Math.min(this.configured(topicId), partition.replicas.length);
+  }
+
+  configured(topicId: Uuid): number {
     if (this.#last?.topicId !== topicId)
       this.#last = { topicId, configured: configuredMinIsr(this.#view, topicId) };
-    return Math.min(this.#last.configured, partition.replicas.length);
+    return this.#last.configured;
   }
 
   stateOf(at: Pick<PartitionAt, "topicId" | "partition">): MinIsrState | null {

@@ -1,86 +1,74 @@
-/** Refuses invalid and impossible goals. It reads only the partitions that the goal names, and costs much less than a plan. */
+/**
+ * Refuses invalid and impossible goals, and finds the risks of the others. It reads only the partitions that the goal has to change,
+ * and costs much less than a plan, so the start of an operation does not hold up other changes for long.
+ */
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
-import { SeededSet } from "../../base/seeded-keys.ts";
 import type { Steps } from "../../base/steps.ts";
 import { effectiveTopicConfig } from "../configs/effective-config.ts";
-import type { BrokerState, MetadataView } from "../model/metadata-view.ts";
+import { type MetadataView, NO_LEADER, type PartitionAt } from "../model/metadata-view.ts";
+import { searchIncompleteIsrs } from "../partitions/min-isr.ts";
 import { MAX_REPLICATION_FACTOR } from "../partitions/placement.ts";
-import type { Goal, PlanOptions } from "./plan.ts";
-import { canReceiveReplicas, finalReplicas } from "./rack-spread.ts";
-
-/** The brokers that can get new replicas for a goal, by id. */
-export function destinationsOf(
-  view: MetadataView,
-  goal: Goal,
-  options: PlanOptions,
-): BrokerState[] {
-  const leaving = new SeededSet(goal.kind === "decommission" ? goal.brokerIds : []);
-  const earlier = options.destinationIds && new SeededSet(options.destinationIds);
-  return view
-    .brokers()
-    .filter(({ brokerId }) => !leaving.has(brokerId))
-    .filter((broker) => earlier?.has(broker.brokerId) ?? canReceiveReplicas(view, broker));
-}
+import { Cost, Effort } from "./effort.ts";
+import { GoalRules, isInScope } from "./goal-rules.ts";
+import type { Goal, PlanOptions, Risk } from "./plan.ts";
+import { brokers } from "./plan-warnings.ts";
+import { finalReplicas, isClosedToReplicas } from "./rack-spread.ts";
+import { Role } from "./replica-table.ts";
+import { RiskCheck } from "./risks.ts";
 
 /** Error codes: INVALID_REQUEST, BROKER_ID_NOT_REGISTERED, UNKNOWN_TOPIC_ID, INVALID_REPLICATION_FACTOR (also for too few brokers). */
 export function* checkGoal(
   view: MetadataView,
   goal: Goal,
   options: PlanOptions = {},
-): Steps<Refusal | null> {
-  const destinations = new SeededSet(
-    destinationsOf(view, goal, options).map(({ brokerId }) => brokerId),
-  );
-  if (goal.kind === "replication-factor") return yield* checkFactor(view, goal, destinations);
-  if (goal.kind === "decommission") {
-    const isRunning = options.destinationIds !== undefined;
-    return yield* checkDecommission(view, new SeededSet(goal.brokerIds), destinations, isRunning);
-  }
-  if (destinations.size > 0) return null;
+): Steps<Risk[] | Refusal> {
+  const rules = new GoalRules(view, goal, options);
+  // An unregistered broker disappears from the metadata when the operation has moved its last replica.
+  const isRunning = options.destinationIds !== undefined;
+  const refusal =
+    (isRunning ? null : yield* checkBrokers(view, rules)) ??
+    (goal.kind === "replication-factor" ? factorRefusal(view, goal) : null);
+  if (refusal !== null) return refusal;
+  if (goal.kind !== "rebalance") return yield* checkPartitions(view, rules);
+  // A rebalance skips the partitions that it would interrupt, and each of its moves keeps or improves the spread over the racks.
+  if (rules.receiverIds.length > 0) return mixedRacks(rules);
   return new Refusal(
     ErrorCode.INVALID_REQUEST,
     "No broker can take replicas. Start the brokers first.",
   );
 }
 
-function* checkDecommission(
-  view: MetadataView,
-  leaving: SeededSet<number>,
-  destinations: SeededSet<number>,
-  isRunning: boolean,
-): Steps<Refusal | null> {
-  if (leaving.size === 0) {
+function* checkBrokers(view: MetadataView, { goal, leavingIds }: GoalRules): Steps<Refusal | null> {
+  if (goal.kind === "decommission" && leavingIds.size === 0) {
     return new Refusal(ErrorCode.INVALID_REQUEST, "Name at least one broker to decommission.");
   }
-  for (const brokerId of leaving) {
-    // An unregistered broker disappears from the metadata when the operation has moved its last replica.
-    let isKnown = isRunning || view.broker(brokerId) !== null;
-    for (const { partition } of view.partitionsOfBroker(brokerId)) {
-      isKnown = true;
-      const replicas = finalReplicas(partition);
-      const staying = replicas.filter((id) => !leaving.has(id));
-      const refusal = shortage(replicas.length, staying, destinations);
-      if (refusal !== null) return refusal;
-      yield;
-    }
-    if (!isKnown) {
-      return new Refusal(
-        ErrorCode.BROKER_ID_NOT_REGISTERED,
-        `Broker ${brokerId} is not registered and has no replicas.`,
-      );
-    }
+  for (const brokerId of leavingIds) {
     yield;
+    if (view.broker(brokerId) !== null) continue;
+    const [first] = view.partitionsOfBroker(brokerId);
+    const message = `Broker ${brokerId} is not registered and has no replicas.`;
+    if (first === undefined) return new Refusal(ErrorCode.BROKER_ID_NOT_REGISTERED, message);
+  }
+  for (const brokerId of goal.toBrokerIds ?? []) {
+    yield;
+    const broker = view.broker(brokerId);
+    const start = `Broker ${brokerId} cannot be a destination, because it is`;
+    if (broker === null)
+      return new Refusal(ErrorCode.BROKER_ID_NOT_REGISTERED, `${start} not registered.`);
+    if (!leavingIds.has(brokerId) && !isClosedToReplicas(view, broker)) continue;
+    const isLeaving = leavingIds.has(brokerId) || view.leavingBrokerIds().includes(brokerId);
+    const state = isLeaving ? "decommissioned" : "cordoned";
+    return new Refusal(ErrorCode.INVALID_REQUEST, `${start} ${state}.`);
   }
   return null;
 }
 
-function* checkFactor(
+function factorRefusal(
   view: MetadataView,
   { topicId, replicationFactor }: Extract<Goal, { kind: "replication-factor" }>,
-  destinations: SeededSet<number>,
-): Steps<Refusal | null> {
+): Refusal | null {
   const topic = view.topicById(topicId);
   if (topic === null) return new Refusal(ErrorCode.UNKNOWN_TOPIC_ID, "The topic does not exist.");
   const isInRange = replicationFactor >= 1 && replicationFactor <= MAX_REPLICATION_FACTOR;
@@ -95,21 +83,77 @@ function* checkFactor(
       `The replication factor ${replicationFactor} is below the topic's min.insync.replicas of ${minIsr}. Lower that config first.`,
     );
   }
-  for (const { partition } of view.partitions(topicId)) {
-    const refusal = shortage(replicationFactor, finalReplicas(partition), destinations);
-    if (refusal !== null) return refusal;
-    yield;
-  }
   return null;
 }
 
-function shortage(
-  needed: number,
-  staying: readonly number[],
-  destinations: SeededSet<number>,
-): Refusal | null {
-  const available = destinations.size + staying.filter((id) => !destinations.has(id)).length;
-  if (available >= needed) return null;
+/** The racks come first in every plan, so the racks of a partition do not depend on the search, which chooses among their brokers. */
+function* checkPartitions(view: MetadataView, rules: GoalRules): Steps<Risk[] | Refusal> {
+  const check = new RiskCheck(view, rules.leavingIds);
+  const effort = new Effort();
+  const { topics = [], excludeTopics = [] } = rules.goal;
+  const hasScope = topics.length + excludeTopics.length > 0;
+  let hasCopies = false;
+  for (const at of affectedPartitions(view, rules)) {
+    yield;
+    if (at === null) continue;
+    const { topicId, partitionIndex, partition } = at;
+    if (hasScope && !isInScope(rules.goal, view.topicById(topicId)?.name ?? "")) continue;
+    const from = finalReplicas(partition);
+    const size = rules.sizeOf(partition);
+    const roles = rules.rolesOf(partition);
+    const candidates =
+      size < from.length
+        ? from.filter((_, i) => roles[i] === Role.MAY_LEAVE)
+        : rules.receiverIds.filter((id) => !from.includes(id));
+    const kept = from.filter((_, i) => roles[i] === Role.STAYS);
+    const to = check.racks.spread(kept, candidates, size);
+    if (to.length < size && size >= from.length) return shortage(size, to.length);
+    // The other partitions are blocked. The executor checks their moves when they can start.
+    if (partition.leader !== NO_LEADER && to.length === size)
+      check.add({ topicId, partitionIndex, from, to });
+    hasCopies ||= size >= from.length && kept.length < size;
+    effort.add((1 + size - kept.length) * size * rules.receiverIds.length * Cost.BROKER);
+    if (effort.isPauseDue) yield* effort.pause();
+  }
+  return [...check.risks(rackAdvice(view, rules)), ...(hasCopies ? mixedRacks(rules) : [])];
+}
+
+/** Yields each partition once, and null where the caller can pause. */
+function* affectedPartitions(view: MetadataView, rules: GoalRules): Iterable<PartitionAt | null> {
+  const { goal } = rules;
+  const firstLeaving = ({ partition }: PartitionAt) =>
+    finalReplicas(partition).find((id) => rules.mustLeave(partition, id));
+  if (goal.kind === "replication-factor") yield* view.partitions(goal.topicId);
+  if (goal.kind === "repair") {
+    for (const at of searchIncompleteIsrs(view))
+      yield "partition" in at && firstLeaving(at) !== undefined ? at : null;
+  }
+  for (const brokerId of rules.leavingIds) {
+    yield null;
+    for (const at of view.partitionsOfBroker(brokerId))
+      yield firstLeaving(at) === brokerId ? at : null;
+  }
+}
+
+function rackAdvice(view: MetadataView, rules: GoalRules): string {
+  const unusedIds = view
+    .brokers()
+    .filter((one) => !isClosedToReplicas(view, one) && !rules.leavingIds.has(one.brokerId))
+    .map(({ brokerId }) => brokerId)
+    .filter((id) => !rules.isDestination(id));
+  if (unusedIds.length > 0)
+    return `The plan cannot use ${brokers(unusedIds)} now. Wait until all brokers are active and in sync, or name the destinations with --to, so that the moves wait for them.`;
+  return "To avoid that, each of their racks needs a broker that can keep or get a replica.";
+}
+
+function mixedRacks({ destinations }: GoalRules): Risk[] {
+  const ids = destinations.filter(({ rack }) => rack === null).map(({ brokerId }) => brokerId);
+  if (ids.length === 0 || ids.length === destinations.length) return [];
+  const message = `broker.rack is not set on ${brokers(ids)}, but on the others. The plan treats all brokers without a rack as one rack, which can overload the others. To avoid that, set broker.rack on all brokers.`;
+  return [{ risk: "mixed-racks", message, partitionCount: 0, partitions: [] }];
+}
+
+function shortage(needed: number, available: number): Refusal {
   return invalidFactor(
     `Too few brokers: a partition with replication factor ${needed} would have only ${available} to choose from. Add or start brokers, or use a lower replication factor.`,
   );

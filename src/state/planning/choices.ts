@@ -8,6 +8,7 @@ export function replicaDistribution({
   table,
   racks,
   destinations,
+  receivers,
   replicas,
 }: Layout): Distribution {
   return {
@@ -21,7 +22,17 @@ export function replicaDistribution({
       const fixed = select(before, (_, i) => table.role(partition, i) === Role.STAYS);
       const free = select(before, (_, i) => table.role(partition, i) === Role.MAY_LEAVE);
       // A lower replication factor copies nothing.
-      return { size, fixed, free, candidates: size < before.length ? free : destinations };
+      if (size < before.length) return { size, fixed, free, candidates: free };
+      // A broker that has restarted without its failed directory is a destination, but cannot replace its own replica.
+      const isOwnCandidate =
+        fixed.length + free.length < before.length &&
+        before.some(
+          (broker, i) => broker < destinations.length && table.role(partition, i) === Role.LEAVES,
+        );
+      if (receivers === destinations && !isOwnCandidate)
+        return { size, fixed, free, candidates: destinations };
+      const others = receivers.filter((broker) => !before.includes(broker));
+      return { size, fixed, free, candidates: [...free, ...others] };
     },
     chosenBy: (partition) => table.after(partition),
     choose(partition, brokers) {

@@ -3,21 +3,27 @@
 import { present } from "../../base/assert.ts";
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
-import { SeededMap, SeededSet } from "../../base/seeded-keys.ts";
+import { SeededMap } from "../../base/seeded-keys.ts";
 import type { Steps } from "../../base/steps.ts";
 import { SIZE } from "../../limits/limits.ts";
 import {
-  type BrokerState,
   type MetadataView,
   NO_LEADER,
   type PartitionAt,
   type PartitionState,
   type TopicState,
 } from "../model/metadata-view.ts";
+import { MinIsr } from "../partitions/min-isr.ts";
 import { Counts } from "./distribution.ts";
 import { Cost, type Effort } from "./effort.ts";
-import { type BlockedPartition, type Goal, LEADERLESS, MAX_LISTED_BLOCKED } from "./plan.ts";
-import { finalReplicas, rackViolationTest } from "./rack-spread.ts";
+import { countsAsInSync, type GoalRules, isInScope } from "./goal-rules.ts";
+import {
+  type BlockedPartition,
+  LEADERLESS,
+  MAX_LISTED_PARTITIONS,
+  type NamedPartition,
+} from "./plan.ts";
+import { finalReplicas, RackRule } from "./rack-spread.ts";
 import { NO_BROKER, ReplicaTable, Role } from "./replica-table.ts";
 
 type Blocker = Pick<BlockedPartition, "reason" | "message">;
@@ -36,28 +42,35 @@ export class Layout {
   readonly brokerIds: number[] = [];
   readonly racks: number[] = [];
   readonly destinations: readonly number[];
+  /** The destinations that may get new replicas. It is the same array unless the scope names brokers. */
+  readonly receivers: readonly number[];
   /** These also count the topics outside the goal, which are not in the table. */
   readonly replicas = { before: new Counts(), after: new Counts() };
   readonly leaders = { before: new Counts(), after: new Counts() };
   /** Takes broker ids. */
-  readonly isRackViolation: (replicas: readonly number[]) => boolean;
+  readonly rackRule: RackRule;
   rackViolations = 0;
   readonly blocked: BlockedPartition[] = [];
   blockedCount = 0;
+  readonly skipped: NamedPartition[] = [];
+  skippedCount = 0;
+  readonly rules: GoalRules;
 
   readonly #view: MetadataView;
-  readonly #goal: Goal;
-  readonly #leavingIds: SeededSet<number>;
+  readonly #minIsr: MinIsr;
   readonly #numbers = new Map<number, number>();
   /** An unregistered broker has a rack of its own, under its id. */
   readonly #rackNumbers = new SeededMap<string | number | null, number>();
 
-  constructor(view: MetadataView, goal: Goal, destinations: readonly BrokerState[]) {
+  constructor(view: MetadataView, rules: GoalRules) {
+    const { destinations, receiverIds } = rules;
     this.#view = view;
-    this.#goal = goal;
-    this.#leavingIds = new SeededSet(goal.kind === "decommission" ? goal.brokerIds : []);
-    this.isRackViolation = rackViolationTest(view, destinations);
+    this.#minIsr = new MinIsr(view);
+    this.rules = rules;
+    this.rackRule = new RackRule(view, rules.leavingIds);
     this.destinations = destinations.map(({ brokerId }) => this.#numberOf(brokerId));
+    const isLimited = receiverIds.length < destinations.length;
+    this.receivers = isLimited ? receiverIds.map((id) => this.#numberOf(id)) : this.destinations;
     for (const { brokerId } of view.brokers()) this.#numberOf(brokerId);
   }
 
@@ -66,11 +79,14 @@ export class Layout {
   }
 
   *load(effort: Effort): Steps<Refusal | null> {
-    const goal = this.#goal;
+    const { goal } = this.rules;
     for (const topic of this.#view.searchTopics("")) {
       yield;
       if (topic === null) continue;
-      const isInGoal = goal.kind !== "replication-factor" || goal.topicId === topic.topicId;
+      const isInGoal =
+        goal.kind === "replication-factor"
+          ? goal.topicId === topic.topicId
+          : isInScope(goal, topic.name);
       for (const at of this.#view.partitions(topic.topicId)) {
         this.#add(topic, at, isInGoal);
         if (this.#isTooLarge) return TOO_LARGE;
@@ -98,14 +114,15 @@ export class Layout {
     this.replicas.after.addAll(brokers, 1);
     this.leaders.before.addAll(leader, 1);
     this.leaders.after.addAll(leader, 1);
-    if (this.isRackViolation(ids)) this.rackViolations += 1;
+    if (this.rackRule.isViolation(ids)) this.rackViolations += 1;
     if (!isInGoal) return;
 
-    const size =
-      this.#goal.kind === "replication-factor" ? this.#goal.replicationFactor : ids.length;
+    const size = this.rules.sizeOf(partition);
     const blocker = blockerOf(partition, size);
-    if (blocker === null) {
-      this.table.addPartition(brokers, this.#rolesOf(partition, size), size);
+    const isSkipped =
+      this.rules.goal.kind === "rebalance" && size < this.#minIsr.configured(topicId);
+    if (blocker === null && !isSkipped) {
+      this.table.addPartition(brokers, this.rules.rolesOf(partition), size);
       return;
     }
     this.table.addPartition(
@@ -113,28 +130,21 @@ export class Layout {
       ids.map(() => Role.STAYS),
       ids.length,
     );
-    if (!this.#mustChange(ids, size)) return;
-    this.blockedCount += 1;
-    if (this.blocked.length < MAX_LISTED_BLOCKED) {
-      this.blocked.push({ topicId, topicName: name, partitionIndex, ...blocker });
+    if (isSkipped) {
+      this.skippedCount += 1;
+      if (this.skipped.length < MAX_LISTED_PARTITIONS)
+        this.skipped.push({ topic: name, partitionIndex });
+    } else if (blocker !== null && this.#mustChange(partition, size)) {
+      this.blockedCount += 1;
+      if (this.blocked.length < MAX_LISTED_PARTITIONS)
+        this.blocked.push({ topicId, topicName: name, partitionIndex, ...blocker });
     }
   }
 
-  #mustChange(ids: readonly number[], size: number): boolean {
-    if (this.#goal.kind === "rebalance") return this.isRackViolation(ids);
-    return size !== ids.length || ids.some((id) => this.#leavingIds.has(id));
-  }
-
-  #rolesOf(partition: PartitionState, size: number): Role[] {
+  #mustChange(partition: PartitionState, size: number): boolean {
     const ids = finalReplicas(partition);
-    return ids.map((id, position) => {
-      if (this.#goal.kind === "rebalance") {
-        return this.isDestination(this.#numberOf(id)) ? Role.MAY_LEAVE : Role.STAYS;
-      }
-      if (size >= ids.length) return this.#leavingIds.has(id) ? Role.LEAVES : Role.STAYS;
-      if (!countsAsInSync(partition, id)) return Role.LEAVES;
-      return position === 0 ? Role.STAYS : Role.MAY_LEAVE;
-    });
+    if (this.rules.goal.kind === "rebalance") return this.rackRule.isViolation(ids);
+    return size !== ids.length || ids.some((id) => this.rules.mustLeave(partition, id));
   }
 
   #numberOf(brokerId: number): number {
@@ -153,10 +163,6 @@ export class Layout {
 /** Converts the numbers of brokers back to their ids. */
 export function idsOf(brokers: readonly number[], brokerIds: readonly number[]): number[] {
   return brokers.map((broker) => present(brokerIds[broker], "each number belongs to a broker"));
-}
-
-function countsAsInSync({ isr, addingReplicas }: PartitionState, brokerId: number): boolean {
-  return isr.includes(brokerId) || addingReplicas.includes(brokerId);
 }
 
 function blockerOf(partition: PartitionState, size: number): Blocker | null {

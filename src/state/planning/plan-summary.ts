@@ -8,7 +8,7 @@ import { Column } from "./column.ts";
 import { Counts, type TopicRange } from "./distribution.ts";
 import { Cost, type Effort } from "./effort.ts";
 import { idsOf, type Layout } from "./layout.ts";
-import type { BrokerCounts, Goal, Plan } from "./plan.ts";
+import type { BrokerCounts, Plan } from "./plan.ts";
 import { type Findings, planWarnings } from "./plan-warnings.ts";
 import type { ReplicaTable } from "./replica-table.ts";
 
@@ -22,17 +22,15 @@ interface Summary extends Findings {
 
 export function* summarize(
   view: MetadataView,
-  goal: Goal,
   layout: Layout,
   effort: Effort,
-): Steps<Plan> {
+): Steps<Omit<Plan, "risks">> {
   const { table, brokerIds, replicas } = layout;
   const summary: Summary = {
     moved: new Column(Uint32Array),
     copies: 0,
     lowerBound: 0,
     rackViolations: layout.rackViolations,
-    topicsBelowMinIsr: 0,
     tieredTopics: 0,
   };
   for (const topic of table.topics()) yield* addTopic(summary, view, layout, topic, effort);
@@ -45,12 +43,14 @@ export function* summarize(
     destinationIds: idsOf(layout.destinations, brokerIds),
     copies,
     // The other goals copy only the replicas that they require.
-    copiesLowerBound: goal.kind === "rebalance" ? lowerBound : copies,
+    copiesLowerBound: layout.rules.goal.kind === "rebalance" ? lowerBound : copies,
     rackViolationsBefore: layout.rackViolations,
     rackViolationsAfter: summary.rackViolations,
     blockedCount: layout.blockedCount,
     blocked: layout.blocked,
-    warnings: planWarnings(view, goal, layout, summary),
+    skippedCount: layout.skippedCount,
+    skipped: layout.skipped,
+    warnings: planWarnings(view, layout, summary),
     memoryBytes: table.bytes + moved.bytes,
   };
 }
@@ -62,10 +62,10 @@ function* addTopic(
   { start, end }: TopicRange,
   effort: Effort,
 ): Steps<void> {
-  const { table, brokerIds, racks, isRackViolation } = layout;
+  const { table, brokerIds, racks, rackRule } = layout;
   const counts = { before: new Counts(), after: new Counts() };
   let rackRepairs = 0;
-  let lowestCopiedFactor = Infinity;
+  let hasCopies = false;
   for (let partition = start; partition < end; partition++) {
     const before = table.before(partition);
     const after = table.after(partition);
@@ -79,21 +79,19 @@ function* addTopic(
 
     summary.moved.push(partition);
     summary.copies += copies;
-    if (copies > 0) lowestCopiedFactor = Math.min(lowestCopiedFactor, before.length);
-    if (isRackViolation(idsOf(after, brokerIds))) summary.rackViolations += 1;
-    if (isRackViolation(idsOf(before, brokerIds))) {
+    hasCopies ||= copies > 0;
+    if (rackRule.isViolation(idsOf(after, brokerIds))) summary.rackViolations += 1;
+    if (rackRule.isViolation(idsOf(before, brokerIds))) {
       summary.rackViolations -= 1;
       rackRepairs += growth(countByRack(before, racks), countByRack(after, racks));
     }
     effort.add(4 * after.length * Cost.REPLICA);
   }
   effort.add(4 * brokerIds.length * Cost.BROKER);
-  if (lowestCopiedFactor === Infinity) return;
+  if (!hasCopies) return;
 
   summary.lowerBound += Math.max(rackRepairs, growth(counts.before, counts.after));
   const name = view.topicById(table.identify(start).topicId)?.name ?? "";
-  const minIsr = Number(effectiveTopicConfig(view, name, "min.insync.replicas"));
-  if (lowestCopiedFactor < minIsr) summary.topicsBelowMinIsr += 1;
   if (isTrue(effectiveTopicConfig(view, name, "remote.storage.enable"))) summary.tieredTopics += 1;
   yield;
 }
@@ -134,12 +132,14 @@ function moveDecoder(
 
 function brokerCounts(
   view: MetadataView,
-  { brokerIds, replicas, leaders }: Layout,
+  { brokerIds, receivers, replicas, leaders }: Layout,
 ): BrokerCounts[] {
+  const receiving = new Set(receivers);
   return brokerIds
     .map((brokerId, broker) => ({
       brokerId,
       rack: view.broker(brokerId)?.rack ?? null,
+      canReceive: receiving.has(broker),
       replicasBefore: replicas.before.of(broker),
       replicasAfter: replicas.after.of(broker),
       leadersBefore: leaders.before.of(broker),

@@ -1,43 +1,40 @@
 /** What an operator should know before executing a plan. The sentences name no topics, which the reader may not be allowed to see. */
 
-import { SeededSet } from "../../base/seeded-keys.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
-import { idsOf, type Layout } from "./layout.ts";
-import type { Goal } from "./plan.ts";
+import type { Layout } from "./layout.ts";
+import { canReceiveReplicas } from "./rack-spread.ts";
 
 export interface Findings {
   /** Partitions that violate the rack rule after the plan. */
   rackViolations: number;
-  /** Topics with copies that have fewer replicas than their min.insync.replicas. */
-  topicsBelowMinIsr: number;
   /** Topics with copies that use tiered storage. */
   tieredTopics: number;
 }
 
-export function planWarnings(
-  view: MetadataView,
-  goal: Goal,
-  layout: Layout,
-  findings: Findings,
-): string[] {
-  const { rackViolations, topicsBelowMinIsr, tieredTopics } = findings;
+export function planWarnings(view: MetadataView, layout: Layout, findings: Findings): string[] {
+  const { rackViolations, tieredTopics } = findings;
+  const { goal, leavingIds, destinations } = layout.rules;
   const { reassigningPartitions, offlinePartitions } = view.markedCounts();
   const isRebalance = goal.kind === "rebalance";
-  const leaving = new SeededSet(goal.kind === "decommission" ? goal.brokerIds : []);
   const unavailable = layout.brokerIds.filter(
-    (id, broker) => !layout.isDestination(broker) && !leaving.has(id),
+    (id, broker) => !layout.isDestination(broker) && !leavingIds.has(id),
   );
-  const destinationIds = idsOf(layout.destinations, layout.brokerIds);
-  const withoutRack = destinationIds.filter((id) => view.broker(id)?.rack === null);
+  const awaited = destinations.filter((one) => !canReceiveReplicas(view, one));
+  const unfinished = layout.brokerIds.filter(
+    (id, broker) => leavingIds.has(id) && layout.replicas.after.of(broker) > 0,
+  );
   const totals = layout.destinations.map((broker) => layout.replicas.after.of(broker));
   const least = totals.reduce((a, b) => Math.min(a, b), Infinity);
   return [
     "The plan balances counts. It does not know the sizes of partitions or the free space of brokers.",
     unavailable.length > 0 &&
-      `No replica moves to or from ${brokers(unavailable)} (not running, cordoned, in maintenance, decommissioned or with a failed log directory).`,
-    withoutRack.length > 0 &&
-      withoutRack.length < destinationIds.length &&
-      `broker.rack is not set on ${brokers(withoutRack)}. The plan treats all brokers without a rack as one further rack.`,
+      `No replica moves ${isRebalance ? "to or from" : "to"} ${brokers(unavailable)} (not running, cordoned, in maintenance, decommissioned or with a failed log directory).`,
+    awaited.length > 0 &&
+      `The moves to ${brokers(awaited.map(({ brokerId }) => brokerId))} wait until a replica can be created there.`,
+    unfinished.length > 0 &&
+      `Replicas remain on ${brokers(unfinished)}, because their partitions are blocked or outside the scope.`,
+    layout.skippedCount > 0 &&
+      "The skipped partitions have fewer replicas than min.insync.replicas, so a move would make them refuse producers with acks=all. To include them, lower that config of their topics.",
     reassigningPartitions > 0 &&
       `The plan counts ${counted(reassigningPartitions, "running reassignment")} as finished.`,
     isRebalance &&
@@ -49,8 +46,9 @@ export function planWarnings(
     !isRebalance &&
       rackViolations > 0 &&
       `The cluster keeps ${counted(rackViolations, "rack violation")} among replicas that this plan does not move. Run a rebalance afterwards.`,
-    topicsBelowMinIsr > 0 &&
-      `The plan adds replicas to ${counted(topicsBelowMinIsr, "topic")} with fewer replicas than min.insync.replicas. Such a partition refuses writes with acks=all until the new replica is in sync. To avoid that, lower the config first.`,
+    isRebalance &&
+      rackViolations > 0 &&
+      `The cluster keeps ${counted(rackViolations, "rack violation")}, because the plan cannot change those partitions or use the brokers that they need.`,
     tieredTopics > 0 &&
       `The plan copies replicas of ${counted(tieredTopics, "topic")} with tiered storage. Brokers with follower.fetch.last.tiered.offset.enable=true copy less (KIP-1023).`,
   ].filter((warning) => warning !== false);
@@ -60,6 +58,7 @@ function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
-function brokers(ids: readonly number[]): string {
+/** "broker 1", "brokers 1, 2". */
+export function brokers(ids: readonly number[]): string {
   return `${ids.length === 1 ? "broker" : "brokers"} ${ids.join(", ")}`;
 }

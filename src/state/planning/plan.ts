@@ -2,11 +2,24 @@
 
 import type { Uuid } from "../../base/uuid.ts";
 
-export type Goal =
+/** Limits a plan. An absent or empty list sets no limit. */
+export interface Scope {
+  /** The names of the only topics that may change. */
+  readonly topics?: readonly string[] | undefined;
+  readonly excludeTopics?: readonly string[] | undefined;
+  /** The only brokers that may get new replicas. If one is away, its moves wait. */
+  readonly toBrokerIds?: readonly number[] | undefined;
+}
+
+export type Goal = Scope & Purpose;
+
+type Purpose =
   /** Moves all replicas off the brokers, which may be fenced or unregistered. Other replicas stay. */
   | { readonly kind: "decommission"; readonly brokerIds: readonly number[] }
   /** Repairs rack violations, and evens out replicas and preferred leaders. */
   | { readonly kind: "rebalance" }
+  /** Replaces the replicas in log directories that have failed or are missing. Other replicas stay. */
+  | { readonly kind: "repair" }
   /** Adds or removes replicas of one topic. Other replicas stay. */
   | {
       readonly kind: "replication-factor";
@@ -36,6 +49,8 @@ export interface Move {
 export interface BrokerCounts {
   readonly brokerId: number;
   readonly rack: string | null;
+  /** Whether the plan may give it new replicas. */
+  readonly canReceive: boolean;
   readonly replicasBefore: number;
   readonly replicasAfter: number;
   readonly leadersBefore: number;
@@ -52,7 +67,26 @@ export interface BlockedPartition {
   readonly message: string;
 }
 
-export const MAX_LISTED_BLOCKED = 1000;
+export const MAX_LISTED_PARTITIONS = 1000;
+
+export interface NamedPartition {
+  readonly topic: string;
+  readonly partitionIndex: number;
+}
+
+export const RISKS = ["outage", "rack-spread", "mixed-racks"] as const;
+export type RiskName = (typeof RISKS)[number];
+
+/** Harm that the moves of a plan would do. */
+export interface Risk {
+  readonly risk: RiskName;
+  /** Sentences with the harm and the way to avoid it. They name no topic. */
+  readonly message: string;
+  /** 0 for `mixed-racks`, which concerns the brokers. */
+  readonly partitionCount: number;
+  /** The first `MAX_LISTED_PARTITIONS`. */
+  readonly partitions: readonly NamedPartition[];
+}
 
 /** Does not refer to the view from which it was computed. */
 export interface Plan {
@@ -61,7 +95,7 @@ export interface Plan {
   moveAt(index: number): Move;
   /** All brokers that are registered or have replicas, by id. */
   readonly brokers: readonly BrokerCounts[];
-  /** The brokers that can get new replicas. */
+  /** The brokers whose counts the plan evens out. */
   readonly destinationIds: readonly number[];
   /** The replicas that the moves add to partitions. */
   readonly copies: number;
@@ -71,8 +105,13 @@ export interface Plan {
   readonly rackViolationsBefore: number;
   readonly rackViolationsAfter: number;
   readonly blockedCount: number;
-  /** The first `MAX_LISTED_BLOCKED`. */
+  /** The first `MAX_LISTED_PARTITIONS`. */
   readonly blocked: readonly BlockedPartition[];
+  /** The partitions that a rebalance leaves alone, because a copy would make them refuse producers. */
+  readonly skippedCount: number;
+  /** The first `MAX_LISTED_PARTITIONS`. */
+  readonly skipped: readonly NamedPartition[];
+  readonly risks: readonly Risk[];
   /** Sentences for the operator. The first says that the plan knows neither sizes nor free space. */
   readonly warnings: readonly string[];
   /** The memory that the moves occupy. */

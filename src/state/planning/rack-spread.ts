@@ -1,5 +1,6 @@
 /** Which brokers can get new replicas, and the rule for the spread of a partition over their racks. */
 
+import { SeededSet } from "../../base/seeded-keys.ts";
 import {
   type BrokerState,
   isInMaintenance,
@@ -8,11 +9,14 @@ import {
 } from "../model/metadata-view.ts";
 import { hasUncordonedDirs } from "../partitions/placement.ts";
 
+/** Whether an operator has decided that a broker gets no replicas, by a decommission or by cordoning its log directories. */
+export function isClosedToReplicas(view: MetadataView, broker: BrokerState): boolean {
+  return view.leavingBrokerIds().includes(broker.brokerId) || !hasUncordonedDirs(broker);
+}
+
 export function canReceiveReplicas(view: MetadataView, broker: BrokerState): boolean {
-  if (view.leavingBrokerIds().includes(broker.brokerId) || broker.failedLogDirs.length > 0)
-    return false;
-  if (isInMaintenance(broker)) return false;
-  return !broker.fenced && !broker.inControlledShutdown && hasUncordonedDirs(broker);
+  if (isClosedToReplicas(view, broker) || broker.failedLogDirs.length > 0) return false;
+  return !broker.fenced && !broker.inControlledShutdown && !isInMaintenance(broker);
 }
 
 /** The replicas of a partition once its reassignment, if any, has finished. */
@@ -22,33 +26,74 @@ export function finalReplicas({ replicas, removingReplicas }: PartitionState): r
 }
 
 /**
- * Returns the test for a rack violation: one rack has at least two replicas more than another rack, in which a further destination
- * could take one. Brokers without a rack share one, as in the placement of new partitions. Unregistered brokers are in no rack.
+ * Judges the racks of replicas against all brokers that can get replicas sooner or later, so the restart or the maintenance of a
+ * broker changes no result. Brokers without a rack share one, as in the placement of new partitions. Unregistered brokers are in no rack.
  */
-export function rackViolationTest(
-  view: MetadataView,
-  destinations: readonly BrokerState[] = view
-    .brokers()
-    .filter((one) => canReceiveReplicas(view, one)),
-): (replicas: readonly number[]) => boolean {
-  const destinationsByRack = new Map<string | null, number[]>();
-  for (const { brokerId, rack } of destinations) {
-    const members = destinationsByRack.get(rack) ?? [];
-    members.push(brokerId);
-    destinationsByRack.set(rack, members);
+export class RackRule {
+  readonly #racksById = new Map<number, string | null>();
+  readonly #lastingByRack = new Map<string | null, number[]>();
+
+  /** `leavingIds` are the brokers of a decommission that has not started yet. */
+  constructor(view: MetadataView, leavingIds: Iterable<number> = []) {
+    const leaving = new SeededSet(leavingIds);
+    for (const broker of view.brokers()) {
+      const { brokerId, rack } = broker;
+      this.#racksById.set(brokerId, rack);
+      if (leaving.has(brokerId) || isClosedToReplicas(view, broker)) continue;
+      const members = this.#lastingByRack.get(rack) ?? [];
+      members.push(brokerId);
+      this.#lastingByRack.set(rack, members);
+    }
   }
-  const racksById = new Map(view.brokers().map(({ brokerId, rack }) => [brokerId, rack]));
-  return (replicas) => {
-    const racks = replicas.map((brokerId) => racksById.get(brokerId));
-    let most = 0;
-    for (const rack of racks) if (rack !== undefined) most = Math.max(most, countOf(rack, racks));
+
+  /** Whether one rack has at least two replicas more than another rack, in which a further broker could take one. */
+  isViolation(replicas: readonly number[]): boolean {
+    const racks = this.#racksOf(replicas);
+    const most = mostInOne(racks);
     if (most < 2) return false;
-    for (const [rack, members] of destinationsByRack) {
+    for (const [rack, members] of this.#lastingByRack) {
       if (countOf(rack, racks) > most - 2) continue;
       if (members.some((brokerId) => !replicas.includes(brokerId))) return true;
     }
     return false;
-  };
+  }
+
+  /** Whether a change needlessly loses a rack, or adds to the fullest rack. Additional replicas may do the latter without a violation. */
+  isWorse(from: readonly number[], to: readonly number[]): boolean {
+    const before = this.#racksOf(from);
+    const after = this.#racksOf(to);
+    if (new Set(after).size < Math.min(new Set(before).size, after.length)) return true;
+    if (mostInOne(after) <= mostInOne(before)) return false;
+    return after.length <= before.length || this.isViolation(to);
+  }
+
+  /** Adds candidates in the racks with the fewest replicas, as a plan does. The result is shorter than `size` without enough candidates. */
+  spread(kept: readonly number[], candidates: readonly number[], size: number): number[] {
+    const chosen = [...kept];
+    while (chosen.length < size) {
+      const racks = this.#racksOf(chosen);
+      let best: number | undefined;
+      let least = Infinity;
+      for (const id of candidates) {
+        const count = countOf(this.#racksById.get(id), racks);
+        if (count < least && !chosen.includes(id)) [best, least] = [id, count];
+        if (least === 0) break;
+      }
+      if (best === undefined) break;
+      chosen.push(best);
+    }
+    return chosen;
+  }
+
+  #racksOf(replicas: readonly number[]): (string | null)[] {
+    return replicas.map((id) => this.#racksById.get(id)).filter((rack) => rack !== undefined);
+  }
+}
+
+function mostInOne(racks: readonly (string | null)[]): number {
+  let most = 0;
+  for (const rack of racks) most = Math.max(most, countOf(rack, racks));
+  return most;
 }
 
 function countOf<T>(wanted: T, items: readonly T[]): number {

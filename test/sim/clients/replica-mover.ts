@@ -6,6 +6,7 @@ import type { RequestedChange, RequestedGoal } from "../../../src/controller/api
 import type { MetadataView } from "../../../src/state/model/metadata-view.ts";
 import { isInProgress } from "../../../src/state/model/operation-state.ts";
 import { describeOperation } from "../../../src/state/operations/operation-status.ts";
+import { RISKS } from "../../../src/state/planning/plan.ts";
 import { pick } from "../pick.ts";
 import { FIRST_BROKER_ID } from "../plan.ts";
 import { runUntil } from "../world/recovery-phase.ts";
@@ -94,7 +95,10 @@ export class ReplicaMover {
     const brokerIds = view.leavingBrokerIds();
     if (brokerIds.length > 0) return { what: "recommission", brokerIds };
     const limits = { rateBytesPerSecond, maxMovesPerBroker: 1 + prng.below(4) };
-    return { what: "start", operationId: randomUuid(prng), goal: this.#drawGoal(view), ...limits };
+    const operationId = randomUuid(prng);
+    // The limits decide, so that the other draws of a seed stay the same.
+    const accept = limits.maxMovesPerBroker === 1 ? [] : RISKS;
+    return { what: "start", operationId, goal: this.#drawGoal(view), accept, ...limits };
   }
 
   #drawGoal(view: MetadataView): RequestedGoal {

@@ -28,11 +28,11 @@ const STATUSES = {
 const REMOVAL = {
   ...OPERATION_CHANGE,
   description:
-    "Starts an operation that moves all replicas to other brokers. It neither stops nor unregisters a broker.",
+    "Starts an operation that moves all replicas to other brokers. It neither stops nor unregisters a broker. To accept a risk, use POST operations.",
   errors: {
     ...UNKNOWN_BROKER,
     40002:
-      "Another operation is in progress, too few brokers would remain, or the quorum has Apache voters.",
+      "Another operation is in progress, too few brokers would remain, the plan has a risk, or the quorum has Apache voters.",
   },
   noIdempotencyReason: "use POST operations with an operation_id.",
   query: { should_shutdown: v.optional(booleanText("Only false is allowed."), "false") },
@@ -80,7 +80,9 @@ function taskJson(links: Links, id: number, { state, startedMs, endedMs }: Visib
 
 async function readTasks({ quorumClient, links }: Call<unknown, unknown, unknown>) {
   const { operation } = await quorumClient.read({ what: "operation" });
-  return operation?.brokerIds.map((id) => taskJson(links, id, operation)) ?? [];
+  // A client stops the broker when its task has succeeded, so the task must cover all topics.
+  if (operation === null || operation.isLimitedToTopics) return [];
+  return operation.brokerIds.map((id) => taskJson(links, id, operation));
 }
 
 const removeOne = route({

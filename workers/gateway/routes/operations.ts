@@ -4,9 +4,10 @@ import * as v from "valibot";
 import type { RequestedChange } from "../../../src/controller/api/operations.ts";
 import { MAX_ACTIVE_MOVES } from "../../../src/state/operations/move-steps.ts";
 import { APACHE_ADVICE } from "../../../src/state/operations/operation.ts";
+import { RISKS } from "../../../src/state/planning/plan.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
-import { brokerIds, goalOf } from "../routing/goals.ts";
+import { brokerIds, goalOf, topicNames } from "../routing/goals.ts";
 import { boolean, fields, int32, integer, listOf, oneOf, text, uuid } from "../routing/input.ts";
 import { operationJson } from "../routing/operation-presentation.ts";
 import { consistencyQuery } from "../routing/parameters.ts";
@@ -83,11 +84,24 @@ const start = route({
   client: null,
   summary: "Start an operation",
   description:
-    "The goal decommission takes broker_ids, replication-factor takes topic_name and replication_factor, and assignments takes assignments. Refused during another operation, and in a quorum with Apache controllers.",
+    "The goal decommission takes broker_ids, replication-factor takes topic_name and replication_factor, and assignments takes assignments. The goal repair replaces the replicas on failed disks. Refused during another operation, with a risk that is not accepted, and in a quorum with Apache controllers.",
   noIdempotencyReason: "a request with an operation_id is safe to repeat.",
   body: fields({
     goal: oneOf(GOALS),
     broker_ids: v.optional(brokerIds),
+    topics: v.optional(v.pipe(topicNames, v.description("The only topics that may change."))),
+    exclude_topics: v.optional(
+      v.pipe(topicNames, v.description("The topics that must not change.")),
+    ),
+    to_broker_ids: v.optional(
+      v.pipe(brokerIds, v.description("The only brokers that may get new replicas.")),
+    ),
+    accept: v.optional(
+      v.pipe(
+        listOf(oneOf(RISKS), RISKS.length),
+        v.description("The risks of the plan that do not stop the start."),
+      ),
+    ),
     topic_name: v.optional(text(249)),
     replication_factor: v.optional(integer(1, 32767)),
     assignments: v.optional(
@@ -127,7 +141,7 @@ const start = route({
     ...UNKNOWN_PARTITION,
     ...UNKNOWN_BROKER,
     40002:
-      "Another operation is in progress, the brokers cannot reach the goal, or the quorum has Apache voters.",
+      "Another operation is in progress, the brokers cannot reach the goal, a risk is not accepted, or the quorum has Apache voters.",
   },
   async handle(call) {
     const { body } = call;
@@ -135,6 +149,7 @@ const start = route({
       what: "start",
       operationId: body.operation_id ?? newUuid(),
       goal: goalOf(body),
+      accept: body.accept,
       rateBytesPerSecond: body.rate_bytes_per_second,
       maxMovesPerBroker: body.max_moves_per_broker,
       validateOnly: body.validate_only,

@@ -1,4 +1,4 @@
-/** The route that plans a decommission, a rebalance or another replication factor. */
+/** The route that plans a decommission, a rebalance, a repair or another replication factor. */
 
 import * as v from "valibot";
 import { present } from "../../../src/base/assert.ts";
@@ -11,7 +11,7 @@ import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { readVisible } from "../quorum/read-visible.ts";
 import type { RequestState } from "../quorum/request-state.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
-import { brokerIds, goalOf } from "../routing/goals.ts";
+import { brokerIds, goalOf, topicNames } from "../routing/goals.ts";
 import { integerText, oneOf, text } from "../routing/input.ts";
 import { moveJson, planSummaryJson } from "../routing/operation-presentation.ts";
 import { consistencyQuery, pageOf, pageQuery } from "../routing/parameters.ts";
@@ -28,13 +28,23 @@ const PAUSE_MS = 250;
 /** Longer than a controller keeps a large plan for the pages of another client. */
 const MAX_WAIT_MS = 45_000;
 
-const brokerIdList = v.pipe(
-  v.string(),
-  v.regex(/^\d+(,\d+)*$/, "must be broker ids, separated by commas"),
-  v.description("For decommission: broker ids, separated by commas."),
-  v.transform((given) => given.split(",").map(Number)),
-  brokerIds,
-);
+const brokerIdList = (description: string) =>
+  v.pipe(
+    v.string(),
+    v.regex(/^\d+(,\d+)*$/, "must be broker ids, separated by commas"),
+    v.description(description),
+    v.transform((given) => given.split(",").map(Number)),
+    brokerIds,
+  );
+
+const topicList = (description: string) =>
+  v.pipe(
+    v.string(),
+    v.regex(/^[^,]+(,[^,]+)*$/, "must be topic names, separated by commas"),
+    v.description(description),
+    v.transform((given) => given.split(",")),
+    topicNames,
+  );
 
 const get = route({
   method: "GET",
@@ -42,12 +52,17 @@ const get = route({
   operationId: "getReassignmentPlan",
   client: null,
   tag: "Operations",
-  summary: "Plan a decommission, a rebalance or another replication factor",
+  summary: "Plan a decommission, a rebalance, a repair or another replication factor",
   description:
     "Changes nothing. All pages belong to the offset of the first one. They list the moves of the topics that the caller may describe; the numbers cover all topics.",
   query: {
     goal: v.optional(oneOf(PLAN_GOALS), "rebalance"),
-    broker_ids: v.optional(brokerIdList),
+    broker_ids: v.optional(brokerIdList("For decommission: broker ids, separated by commas.")),
+    topics: v.optional(topicList("The only topics that may change, separated by commas.")),
+    exclude_topics: v.optional(topicList("The topics that must not change, separated by commas.")),
+    to_broker_ids: v.optional(
+      brokerIdList("The only brokers that may get new replicas, separated by commas."),
+    ),
     topic_name: v.optional(
       v.pipe(text(249), v.description("For replication-factor. Requires DESCRIBE on the topic.")),
     ),

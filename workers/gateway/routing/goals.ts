@@ -1,13 +1,20 @@
 /** The goal of a plan or an operation, from the fields of a query or a body. */
 
 import * as v from "valibot";
-import type { PlanGoal, RequestedGoal } from "../../../src/controller/api/operations.ts";
+import {
+  MAX_SCOPE_TOPICS,
+  type PlanGoal,
+  type RequestedGoal,
+} from "../../../src/controller/api/operations.ts";
 import { badRequest } from "../http/kafka-error.ts";
-import { areDistinct, int32, listOf } from "./input.ts";
+import { areDistinct, int32, listOf, text } from "./input.ts";
 
 interface GoalFields<Kind> {
   readonly goal: Kind;
   readonly broker_ids?: readonly number[] | undefined;
+  readonly topics?: readonly string[] | undefined;
+  readonly exclude_topics?: readonly string[] | undefined;
+  readonly to_broker_ids?: readonly number[] | undefined;
   readonly topic_name?: string | undefined;
   readonly replication_factor?: number | undefined;
   readonly assignments?:
@@ -21,6 +28,18 @@ const GOAL_OF_FIELD = [
   ["replication_factor", "replication-factor"],
   ["assignments", "assignments"],
 ] as const;
+
+const GOALS_OF_SCOPE = [
+  ["topics", ["decommission", "rebalance", "repair"]],
+  ["exclude_topics", ["decommission", "rebalance", "repair"]],
+  ["to_broker_ids", ["decommission", "rebalance", "repair", "replication-factor"]],
+] as const;
+
+/** An empty list is refused: as `topics` it could mean all topics or none. */
+export const topicNames = v.pipe(
+  listOf(text(249), MAX_SCOPE_TOPICS),
+  v.minLength(1, "must have at least one topic"),
+);
 
 export const brokerIds = v.pipe(
   listOf(int32, 1000),
@@ -44,13 +63,19 @@ export function goalOf(given: GoalFields<RequestedGoal["kind"]>): RequestedGoal 
     if (goal === kind && !isGiven) throw badRequest(`The goal ${kind} requires ${field}.`);
     if (goal !== kind && isGiven) throw badRequest(`Only the goal ${goal} takes ${field}.`);
   }
+  for (const [field, goals] of GOALS_OF_SCOPE) {
+    if (given[field] !== undefined && !goals.some((goal) => goal === kind))
+      throw badRequest(`Only the goals ${goals.join(", ")} take ${field}.`);
+  }
+  const { topics, exclude_topics: excludeTopics, to_broker_ids: toBrokerIds } = given;
   switch (kind) {
     case "decommission":
-      return { kind, brokerIds: broker_ids };
+      return { kind, brokerIds: broker_ids, topics, excludeTopics, toBrokerIds };
     case "rebalance":
-      return { kind };
+    case "repair":
+      return { kind, topics, excludeTopics, toBrokerIds };
     case "replication-factor":
-      return { kind, topic: topic_name, replicationFactor: replication_factor };
+      return { kind, topic: topic_name, replicationFactor: replication_factor, toBrokerIds };
     case "assignments":
       return {
         kind,

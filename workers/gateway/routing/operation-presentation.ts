@@ -16,6 +16,9 @@ export function operationJson(links: Links, operation: VisibleOperation) {
     operation_id: operation.operationId,
     goal: operation.kind,
     broker_ids: operation.brokerIds,
+    is_limited_to_topics: operation.isLimitedToTopics,
+    to_broker_ids: operation.toBrokerIds,
+    accepted_risks: operation.acceptedRisks,
     topic_name: operation.topic,
     replication_factor: operation.replicationFactor,
     state: operation.state,
@@ -49,6 +52,7 @@ export function planSummaryJson(plan: PlanSummary) {
     brokers: plan.brokers.map((broker) => ({
       broker_id: broker.brokerId,
       rack: broker.rack,
+      can_receive_replicas: broker.canReceive,
       replicas_before: broker.replicasBefore,
       replicas_after: broker.replicasAfter,
       preferred_leaders_before: broker.leadersBefore,
@@ -56,6 +60,14 @@ export function planSummaryJson(plan: PlanSummary) {
     })),
     blocked_count: plan.blockedCount,
     blockers: plan.blockers.map(blockerJson),
+    skipped_count: plan.skippedCount,
+    skipped_partitions: plan.skipped.map(partitionJson),
+    risks: plan.risks.map(({ risk, message, partitionCount, partitions }) => ({
+      risk,
+      message,
+      partition_count: partitionCount,
+      partitions: partitions.map(partitionJson),
+    })),
     warnings: plan.warnings,
   };
 }
@@ -74,6 +86,10 @@ export function moveJson<Move extends VisiblePartition & Pick<PlannedMove, "from
   };
 }
 
-function blockerJson({ topic, partitionIndex, reason }: Blocker) {
-  return { topic_name: topic, partition_id: partitionIndex, reason };
+function partitionJson({ topic, partitionIndex }: VisiblePartition) {
+  return { topic_name: topic, partition_id: partitionIndex };
+}
+
+function blockerJson(blocker: Blocker) {
+  return { ...partitionJson(blocker), reason: blocker.reason };
 }

@@ -1,9 +1,10 @@
 /** Response schemas of plans and operations that move replicas. */
 
 import * as v from "valibot";
+import { RISKS } from "../../../src/state/planning/plan.ts";
 import { count, ids, int, item, list, related } from "./common-schemas.ts";
 
-export const PLAN_GOALS = ["decommission", "rebalance", "replication-factor"] as const;
+export const PLAN_GOALS = ["decommission", "rebalance", "repair", "replication-factor"] as const;
 export const GOALS = [...PLAN_GOALS, "assignments"] as const;
 
 const partition = {
@@ -13,6 +14,10 @@ const partition = {
   ),
   partition_id: v.nullable(int),
 };
+const firstPartitions = v.pipe(
+  v.array(v.strictObject(partition)),
+  v.description("The first 1,000 of these partitions."),
+);
 const replicas = { from_replicas: ids, to_replicas: ids };
 const blockers = {
   blocked_count: count,
@@ -26,6 +31,20 @@ const KafkaOperation = item("KafkaOperation", {
   operation_id: v.string(),
   goal: v.picklist(GOALS),
   broker_ids: ids,
+  is_limited_to_topics: v.pipe(
+    v.boolean(),
+    v.description(
+      "Whether the operation has topics or exclude_topics. Such a decommission can leave replicas on its brokers.",
+    ),
+  ),
+  to_broker_ids: v.pipe(
+    ids,
+    v.description("The only brokers that may get new replicas; empty without this limit."),
+  ),
+  accepted_risks: v.pipe(
+    v.array(v.string()),
+    v.description("The risks that the start has accepted. A move with another risk is blocked."),
+  ),
   topic_name: partition.topic_name,
   replication_factor: v.nullable(int),
   state: v.picklist(["running", "paused", "cancelling", "completed", "cancelled"]),
@@ -85,6 +104,10 @@ const KafkaReassignmentPlan = list(
       v.strictObject({
         broker_id: int,
         rack: v.nullable(v.string()),
+        can_receive_replicas: v.pipe(
+          v.boolean(),
+          v.description("Whether the plan may give the broker new replicas."),
+        ),
         replicas_before: count,
         replicas_after: count,
         preferred_leaders_before: count,
@@ -92,6 +115,32 @@ const KafkaReassignmentPlan = list(
       }),
     ),
     ...blockers,
+    skipped_count: v.pipe(
+      count,
+      v.description(
+        "The partitions that a rebalance leaves alone, because they have fewer replicas than min.insync.replicas.",
+      ),
+    ),
+    skipped_partitions: firstPartitions,
+    risks: v.pipe(
+      v.array(
+        v.strictObject({
+          risk: v.pipe(
+            v.picklist(RISKS),
+            v.description("The name with which a start accepts the risk."),
+          ),
+          message: v.pipe(v.string(), v.description("The harm, and how to avoid it.")),
+          partition_count: v.pipe(
+            count,
+            v.description("The affected partitions; 0 for mixed-racks."),
+          ),
+          partitions: firstPartitions,
+        }),
+      ),
+      v.description(
+        "The harm that the moves would do. The operation starts only if all risks are accepted.",
+      ),
+    ),
     warnings: v.array(v.string()),
   },
 );

@@ -108,7 +108,7 @@ test("a partition below min ISR holds back a rebalance, but not a decommission",
   expect(moving.status).toMatchObject({ moves: [], blockers: [{ partitionIndex: 4 }] });
   moving.change({ what: "cancel" });
   moving.start({ kind: "decommission", brokerIds: [12] });
-  expect(activeIndexes(moving)).toEqual([0, 1, 2, 3, 4]);
+  expect(activeIndexes(moving)).toEqual([4, 0, 1, 2, 3]);
 });
 
 test("a reassignment of another client is left alone, and a decommission waits for it", () => {

@@ -5,7 +5,7 @@ import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { complete } from "../../../../src/base/steps.ts";
 import type { Goal, Plan } from "../../../../src/state/planning/plan.ts";
 import { planMoves } from "../../../../src/state/planning/plan-moves.ts";
-import { rackViolationTest } from "../../../../src/state/planning/rack-spread.ts";
+import { RackRule } from "../../../../src/state/planning/rack-spread.ts";
 import { addTopic, type BrokerInTest, clusterState, dirOf, uuid } from "../cluster-state.ts";
 import { movesOf, planIn } from "./random-clusters.ts";
 
@@ -189,9 +189,9 @@ describe("replication factor", () => {
   test("a plan warns of mixed racks, of writes that a second replica blocks, and of tiered storage", () => {
     const configs = { "min.insync.replicas": "2", "remote.storage.enable": "true" };
     const plan = planIn(cluster([{ id: 1, rack: "a" }, { id: 2 }], [[1]], configs), factor(2));
-    expect(plan.warnings.slice(1)).toEqual([
+    expect([...plan.risks.map(({ message }) => message), ...plan.warnings.slice(1)]).toEqual([
+      expect.stringContaining("refuse producers with acks=all"),
       expect.stringContaining("broker.rack is not set on broker 2"),
-      expect.stringContaining("refuses writes with acks=all"),
       expect.stringContaining("1 topic with tiered storage"),
     ]);
   });
@@ -225,6 +225,8 @@ test.each([
 ])(
   "with the racks %s, the replicas %j violate the rack rule: %s",
   (racks, replicas, isViolation) => {
-    expect(rackViolationTest(clusterState(inRacks(racks)).view())(replicas)).toBe(isViolation);
+    expect(new RackRule(clusterState(inRacks(racks)).view()).isViolation(replicas)).toBe(
+      isViolation,
+    );
   },
 );
