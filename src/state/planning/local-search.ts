@@ -18,6 +18,12 @@ interface CopyRule {
 const NO_COPIES: CopyRule = { canGive: () => false, canTake: () => false };
 const ALL_COPIES: CopyRule = { canGive: () => true, canTake: () => true };
 
+/**
+ * A move that only saves a copy passes a surplus to another broker, which can allow the next such move. Without a limit, a large
+ * plan takes dozens of passes over all partitions for a few moves each.
+ */
+const MAX_SAVING_PASSES = 2;
+
 /** The lowest priority for which a move is made. */
 type Purpose = "racks" | "topic" | "totals";
 
@@ -37,6 +43,7 @@ export class LocalSearch {
   /** The seed is constant, so equal metadata gives equal plans. */
   readonly #prng = Prng.fromNumber(0);
   #moves = 0;
+  #isSavingCopies = true;
 
   constructor(problem: Distribution, effort: Effort) {
     this.#problem = problem;
@@ -61,11 +68,13 @@ export class LocalSearch {
     return this.#moves > 0;
   }
 
-  /** Makes moves until none improves the solution. */
+  /** Makes moves until none improves the spread. */
   *settle(): Steps<void> {
     // The search ends when it has visited all topics since its last move.
     let lastChanged = -1;
+    let passes = 0;
     do {
+      this.#isSavingCopies = passes++ < MAX_SAVING_PASSES;
       for (const topic of this.#problem.topics()) {
         if (topic.start === lastChanged && topic.end > topic.start) return;
         yield* this.#count(topic);
@@ -226,8 +235,9 @@ export class LocalSearch {
     if (ofRacks !== 0 || purpose === "racks") return ofRacks;
     const ofTopic = this.#inTopic.of(from) - 1 - this.#inTopic.of(to);
     if (ofTopic !== 0 || purpose === "topic") return ofTopic;
-    const savedCopies = Number(free.includes(to)) - Number(free.includes(from));
-    return totals.of(from) - 1 - totals.of(to) || savedCopies;
+    const ofTotals = totals.of(from) - 1 - totals.of(to);
+    if (ofTotals !== 0 || !this.#isSavingCopies) return ofTotals;
+    return Number(free.includes(to)) - Number(free.includes(from));
   }
 
   #best(
