@@ -115,7 +115,10 @@ function* checkPartitions(view: MetadataView, rules: GoalRules): Steps<Risk[] | 
     effort.add((1 + size - kept.length) * size * rules.receiverIds.length * Cost.BROKER);
     if (effort.isPauseDue) yield* effort.pause();
   }
-  return [...check.risks(rackAdvice(view, rules)), ...(hasCopies ? mixedRacks(rules) : [])];
+  if (hasCopies) return [...check.risks(rackAdvice(view, rules)), ...mixedRacks(rules)];
+  return check.risks(
+    "The plan removes the replicas that are out of sync. Wait until they are in sync.",
+  );
 }
 
 /** Yields each partition once, and null where the caller can pause. */
@@ -142,8 +145,8 @@ function rackAdvice(view: MetadataView, rules: GoalRules): string {
     .map(({ brokerId }) => brokerId)
     .filter((id) => !rules.isDestination(id));
   if (unusedIds.length > 0)
-    return `The plan cannot use ${brokers(unusedIds)} now. Wait until all brokers are active and in sync, or name the destinations with --to, so that the moves wait for them.`;
-  return "To avoid that, each of their racks needs a broker that can keep or get a replica.";
+    return `The plan cannot use ${brokers(unusedIds)} now. Wait until all brokers are active, or name the destinations with --to, which makes the moves wait.`;
+  return "To avoid that, each of their racks needs another broker that may get replicas.";
 }
 
 function mixedRacks({ destinations }: GoalRules): Risk[] {

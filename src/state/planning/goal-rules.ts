@@ -1,10 +1,15 @@
 /** What a goal allows: the brokers that can get replicas, and the replicas of a partition that stay or leave. */
 
 import { SeededSet } from "../../base/seeded-keys.ts";
-import type { BrokerState, MetadataView, PartitionState } from "../model/metadata-view.ts";
+import {
+  type BrokerState,
+  isInMaintenance,
+  type MetadataView,
+  type PartitionState,
+} from "../model/metadata-view.ts";
 import { diskProblemOf } from "../partitions/replica-problems.ts";
 import type { Goal, PlanOptions, Scope } from "./plan.ts";
-import { canReceiveReplicas, finalReplicas } from "./rack-spread.ts";
+import { canReceiveReplicas, finalReplicas, isClosedToReplicas } from "./rack-spread.ts";
 import { Role } from "./replica-table.ts";
 
 export function isInScope({ topics = [], excludeTopics = [] }: Scope, topic: string): boolean {
@@ -13,6 +18,24 @@ export function isInScope({ topics = [], excludeTopics = [] }: Scope, topic: str
 
 export function countsAsInSync({ isr, addingReplicas }: PartitionState, brokerId: number): boolean {
   return isr.includes(brokerId) || addingReplicas.includes(brokerId);
+}
+
+/** Whether the goal replaces replicas that are offline. Other goals can wait for the end of a maintenance. */
+function isUrgent(view: MetadataView, goal: Goal): boolean {
+  if (goal.kind !== "decommission") return goal.kind === "repair";
+  return goal.brokerIds.some((id) => {
+    const broker = view.broker(id);
+    return broker === null || broker.fenced || broker.failedLogDirs.length > 0;
+  });
+}
+
+/** A broker in maintenance is expected back, unlike a fenced one, which may be dead. */
+function isOnlyInMaintenance(view: MetadataView, broker: BrokerState): boolean {
+  return (
+    isInMaintenance(broker) &&
+    broker.failedLogDirs.length === 0 &&
+    !isClosedToReplicas(view, broker)
+  );
 }
 
 export class GoalRules {
@@ -29,9 +52,12 @@ export class GoalRules {
   constructor(view: MetadataView, goal: Goal, options: PlanOptions = {}) {
     const named = new SeededSet(goal.toBrokerIds ?? []);
     const earlier = options.destinationIds && new SeededSet(options.destinationIds);
+    const canWait = !isUrgent(view, goal);
     const isDestination = (broker: BrokerState) =>
       earlier?.has(broker.brokerId) ??
-      (named.has(broker.brokerId) || canReceiveReplicas(view, broker));
+      (named.has(broker.brokerId) ||
+        canReceiveReplicas(view, broker) ||
+        (canWait && isOnlyInMaintenance(view, broker)));
     this.#view = view;
     this.goal = goal;
     this.leavingIds = new SeededSet(goal.kind === "decommission" ? goal.brokerIds : []);

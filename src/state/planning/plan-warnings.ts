@@ -1,5 +1,6 @@
 /** What an operator should know before executing a plan. The sentences name no topics, which the reader may not be allowed to see. */
 
+import { SeededSet } from "../../base/seeded-keys.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import type { Layout } from "./layout.ts";
 import { canReceiveReplicas } from "./rack-spread.ts";
@@ -13,13 +14,16 @@ export interface Findings {
 
 export function planWarnings(view: MetadataView, layout: Layout, findings: Findings): string[] {
   const { rackViolations, tieredTopics } = findings;
-  const { goal, leavingIds, destinations } = layout.rules;
+  const { goal, leavingIds, destinations, receiverIds } = layout.rules;
   const { reassigningPartitions, offlinePartitions } = view.markedCounts();
   const isRebalance = goal.kind === "rebalance";
   const unavailable = layout.brokerIds.filter(
     (id, broker) => !layout.isDestination(broker) && !leavingIds.has(id),
   );
-  const awaited = destinations.filter((one) => !canReceiveReplicas(view, one));
+  const receiving = new SeededSet(receiverIds);
+  const awaited = destinations.filter(
+    (one) => receiving.has(one.brokerId) && !canReceiveReplicas(view, one),
+  );
   const unfinished = layout.brokerIds.filter(
     (id, broker) => leavingIds.has(id) && layout.replicas.after.of(broker) > 0,
   );
@@ -30,7 +34,7 @@ export function planWarnings(view: MetadataView, layout: Layout, findings: Findi
     unavailable.length > 0 &&
       `No replica moves ${isRebalance ? "to or from" : "to"} ${brokers(unavailable)} (not running, cordoned, in maintenance, decommissioned or with a failed log directory).`,
     awaited.length > 0 &&
-      `The moves to ${brokers(awaited.map(({ brokerId }) => brokerId))} wait until a replica can be created there.`,
+      `The moves to ${brokers(awaited.map(({ brokerId }) => brokerId))} wait for the end of a maintenance, a restart or a disk failure. To use only other brokers, name them with --to.`,
     unfinished.length > 0 &&
       `Replicas remain on ${brokers(unfinished)}, because their partitions are blocked or outside the scope.`,
     layout.skippedCount > 0 &&
