@@ -30,7 +30,11 @@ export function hasEnded({ state }: KafkaOperation): boolean {
 
 /** "50 MiB/s per broker"; "unlimited" for 0. */
 export function rateText(bytesPerSecond: number): string {
-  if (bytesPerSecond === 0) return "unlimited";
-  const [size, unit] = SIZE_UNITS.find(([bytes]) => bytesPerSecond >= bytes) ?? [1, "B"];
-  return `${Math.round((10 * bytesPerSecond) / size) / 10} ${unit}/s per broker`;
+  return bytesPerSecond === 0 ? "unlimited" : `${sizeText(bytesPerSecond)}/s per broker`;
+}
+
+/** "1.5 GiB". */
+export function sizeText(bytes: number): string {
+  const [size, unit] = SIZE_UNITS.find(([least]) => bytes >= least) ?? [1, "B"];
+  return `${Math.round((10 * bytes) / size) / 10} ${unit}`;
 }

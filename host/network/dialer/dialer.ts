@@ -2,7 +2,7 @@
 // has failed, so the host resolves the name, connects, negotiates and authenticates. Then it forwards the bytes.
 
 import { lookup } from "node:dns";
-import { once } from "node:events";
+import { type EventEmitter, once } from "node:events";
 import { rmSync } from "node:fs";
 import { connect, createServer, type LookupFunction, type Socket } from "node:net";
 import type { Transform } from "node:stream";
@@ -114,9 +114,9 @@ async function serve(worker: Socket, security: Security): Promise<void> {
   (filter ? worker.pipe(filter) : worker).pipe(peer).pipe(worker);
 }
 
-/** Connects, negotiates and authenticates. The returned socket closes together with `worker`. */
-async function setUp(
-  worker: Socket,
+/** Connects, negotiates and authenticates. The returned socket closes when `owner` emits `close`. */
+export async function setUp(
+  owner: EventEmitter,
   { host, port, nodeId }: DialRequest,
   { tls, login }: Security,
 ): Promise<[Socket, DialResult]> {
@@ -124,7 +124,7 @@ async function setUp(
   const tcp = connect({ host, port, lookup: LOOKUP, noDelay: true }).on("error", () => {});
   let peer = tcp;
   // Not `tcp`: Node can crash if a TLS socket is written to after the socket below it was destroyed.
-  worker.on("close", () => peer.destroy());
+  owner.on("close", () => peer.destroy());
   const expire = (timeoutMs: number) => {
     const failure = new PeerFailure("unreachable", `no response in ${timeoutMs} ms`);
     return setTimeout(() => peer.destroy(failure), timeoutMs).unref();

@@ -1,0 +1,98 @@
+// Reads the sizes of a cluster from its brokers or from a file, and notes what is missing.
+
+import { statSync } from "node:fs";
+import type { KafkaBroker, QuorateClient } from "../../client/quorate-client.ts";
+import { brokerList, capitalized, duration } from "../../client/sentences/words.ts";
+import { readSecurity } from "../../host/controller/follow/command-config.ts";
+import { showProgress } from "../../host/output/progress.ts";
+import { describeLogDirs } from "./describe-log-dirs.ts";
+import { type Copies, copiesOf, type Move } from "./disk-use.ts";
+import { type LogDirs, partitionName, readSizeFile, replicaBytes } from "./log-dirs.ts";
+
+export interface SizeOptions {
+  readonly commandConfig?: string;
+  /** The path of a file with the output of kafka-log-dirs.sh. */
+  readonly sizes?: string;
+  /** The bytes of each log directory whose volume is not reported. */
+  readonly diskSize?: number;
+}
+
+export interface ClusterSizes {
+  readonly logDirs: LogDirs;
+  /** What the replicas that are out of sync have yet to copy. After the replacement of a disk, a broker only seems to have room. */
+  readonly backlog: Copies;
+  /** Sentences about missing or outdated sizes, with their remedies. */
+  readonly gaps: readonly string[];
+}
+
+const MAX_FILE_AGE_MS = 3_600_000;
+const MAX_FAILURES = 10;
+const NEW_FILE = "Run kafka-log-dirs.sh --describe again, for all brokers and topics.";
+
+/** Rejects if a file of the options cannot be read. */
+export async function readSizes(client: QuorateClient, options: SizeOptions): Promise<ClusterSizes> {
+  showProgress("Reading the sizes");
+  const { sizes: path, diskSize = null } = options;
+  const brokers = await client.brokers.list().all();
+  const reported =
+    path === undefined ? await askBrokers(brokers, options) : await readFile(client, brokers, path);
+  const logDirs = new Map(
+    [...reported.logDirs].map(([id, directories]) => [
+      id,
+      directories.map((one) => ({ ...one, totalBytes: one.totalBytes ?? diskSize })),
+    ]),
+  );
+  const lagging = new Map<string, Move>();
+  for (const state of logDirs.size === 0 ? [] : (["under_replicated", "reassigning"] as const)) {
+    for await (const partition of client.partitions.listByState(state)) {
+      const { topic_name, partition_id, isr, replica_ids, removing_replicas } = partition;
+      const to_replicas = replica_ids.filter((id) => !removing_replicas.includes(id));
+      const move = { topic_name, partition_id, from_replicas: isr, to_replicas };
+      lagging.set(partitionName(move), move);
+    }
+  }
+  return { logDirs, backlog: copiesOf(logDirs, [...lagging.values()], true), gaps: reported.gaps };
+}
+
+/** Asks those of `brokers` that are not fenced, or only `ids` among them. */
+export async function askBrokers(
+  brokers: readonly KafkaBroker[],
+  { commandConfig }: SizeOptions,
+  ids?: ReadonlySet<number>,
+): Promise<Omit<ClusterSizes, "backlog">> {
+  const security = await readSecurity(commandConfig, () => undefined);
+  const { logDirs, failures } = await describeLogDirs(brokers, security, ids);
+  security.tls?.close();
+  const byReason = Map.groupBy(
+    [...failures.keys()].sort((a, b) => a - b),
+    (id) => failures.get(id),
+  );
+  const gaps = [...byReason]
+    .slice(0, MAX_FAILURES)
+    .map(([reason, failed]) => `Cannot read the sizes of ${brokerList(failed)} (${reason}).`);
+  if (gaps.length > 0) gaps.push("--command-config sets the protocol and the credentials.");
+  return { logDirs, gaps };
+}
+
+/** The file has no time of its own, and a copy of it has a new one. So its replicas are also compared with the metadata. */
+async function readFile(
+  client: QuorateClient,
+  brokers: readonly KafkaBroker[],
+  path: string,
+): Promise<Omit<ClusterSizes, "backlog">> {
+  const logDirs = readSizeFile(path);
+  const outdated = (reason: string) => ({
+    logDirs,
+    gaps: [`${path} is outdated or incomplete. ${capitalized(reason)}. ${NEW_FILE}`],
+  });
+  const ageMs = Date.now() - statSync(path).mtimeMs;
+  if (ageMs > MAX_FILE_AGE_MS) return outdated(`it was written ${duration(ageMs)} ago`);
+  for (const { broker_id: id } of brokers.filter(({ is_fenced }) => !is_fenced)) {
+    if (!logDirs.has(id)) return outdated(`it lacks broker ${id}`);
+    for await (const replica of client.brokers.listReplicas(id)) {
+      if (replica.is_in_sync && replicaBytes(logDirs, id, partitionName(replica)) === undefined)
+        return outdated(`it lacks ${replica.topic_name}/${replica.partition_id} on broker ${id}`);
+    }
+  }
+  return { logDirs, gaps: [] };
+}

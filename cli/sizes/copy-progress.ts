@@ -1,0 +1,102 @@
+// Measures the copies in progress: their remaining bytes, whether these shrink, and the rate that the producers leave them.
+
+import type { KafkaOperation, KafkaPartition, QuorateClient } from "../../client/quorate-client.ts";
+import { sizeText } from "../../client/sentences/operations.ts";
+import { counted } from "../../client/sentences/words.ts";
+import { listed } from "../../host/output/table.ts";
+import { askBrokers, type SizeOptions } from "./cluster-sizes.ts";
+import { type LogDirs, type NamedPartition, partitionName, replicaBytes, sumOf } from "./log-dirs.ts";
+
+type Reassignment = NamedPartition & Pick<KafkaPartition, "leader_id" | "isr" | "adding_replicas">;
+
+export interface Sample {
+  readonly timeMs: number;
+  readonly partitions: readonly Reassignment[];
+  readonly logDirs: LogDirs;
+  readonly gaps: readonly string[];
+}
+
+export interface Copy extends Reassignment {
+  readonly remainingBytes: number;
+  /** Per second, since the earlier sample; negative while the copy catches up. Null if that sample lacks the copy. */
+  readonly trendBytes: number | null;
+  /** Per second. */
+  readonly writtenBytes: number;
+}
+
+export async function takeSample(client: QuorateClient, options: SizeOptions): Promise<Sample> {
+  const partitions = await client.partitions.listByState("reassigning").all();
+  const ids = new Set(partitions.flatMap((one) => [one.leader_id, ...one.adding_replicas]));
+  const brokers = await client.brokers.list().all();
+  const timeMs = performance.now();
+  return { timeMs, partitions, ...(await askBrokers(brokers, options, ids)) };
+}
+
+/** The copies whose leader and new replicas have reported. */
+export function copiesBetween(earlier: Sample | null, now: Sample): Copy[] {
+  return now.partitions.flatMap((partition) => {
+    const bytes = bytesOf(partition, now);
+    if (bytes === null) return [];
+    const before = earlier && bytesOf(partition, earlier);
+    const perSecond = (change: number) => (1000 * change) / (now.timeMs - (earlier?.timeMs ?? 0));
+    return {
+      ...partition,
+      remainingBytes: bytes.remaining,
+      trendBytes: before && Math.round(perSecond(bytes.remaining - before.remaining)),
+      // Retention and compaction can shrink the log of the leader.
+      writtenBytes: Math.max(perSecond(bytes.leader - (before ?? bytes).leader), 0),
+    };
+  });
+}
+
+function bytesOf(partition: Reassignment, { logDirs }: Sample) {
+  const name = partitionName(partition);
+  const leader = replicaBytes(logDirs, partition.leader_id, name);
+  if (leader === undefined || !partition.adding_replicas.every((id) => logDirs.has(id))) return null;
+  const lags = partition.adding_replicas.map((id) => leader - (replicaBytes(logDirs, id, name) ?? 0));
+  return { leader, remaining: sumOf(lags.map((lag) => Math.max(lag, 0))) };
+}
+
+/** "shrinking by 2 MiB/s". */
+export function trendText(bytesPerSecond: number): string {
+  if (bytesPerSecond === 0) return "unchanged";
+  return `${bytesPerSecond < 0 ? "shrinking" : "growing"} by ${sizeText(Math.abs(bytesPerSecond))}/s`;
+}
+
+/** The sum of the copies, and advice if the rate of the operation is too low for some. */
+export function copyLines(copies: readonly Copy[], operation: KafkaOperation | null): string[] {
+  if (copies.length === 0) return [];
+  const remaining = sizeText(sumOf(copies.map(({ remainingBytes }) => remainingBytes)));
+  const trends = copies.flatMap(({ trendBytes }) => trendBytes ?? []);
+  const trend = trends.length === 0 ? "" : `, ${trendText(sumOf(trends))}`;
+  const total = `Remaining  ${remaining} of ${counted(copies.length, "copy", "copies")} in progress${trend}`;
+  const behind = operation === null ? [] : fallingBehind(copies, operation);
+  if (behind.length === 0) return [total];
+  const needed = Math.max(...behind.map(({ neededRate }) => neededRate));
+  const names = listed(behind.map((copy) => `${copy.topic_name}/${copy.partition_id}`));
+  // Just above the needed rate, the copy would get almost nothing.
+  const advised = Math.ceil((2 * needed) / 2 ** 20);
+  return [
+    total,
+    `Falling behind ${names}: new messages alone need a rate of ${sizeText(needed)}/s. Run \`quorate reassignment rate ${advised}MiB\`.`,
+  ];
+}
+
+/** The throttle of a leader also counts what it sends to the followers that are in sync (KIP-73). */
+export function fallingBehind(
+  copies: readonly Copy[],
+  { moves, rate_bytes_per_second: rate }: Pick<KafkaOperation, "moves" | "rate_bytes_per_second">,
+): (Copy & { readonly neededRate: number })[] {
+  const throttled = copies.filter(({ topic_name, partition_id }) =>
+    moves.some((move) => move.topic_name === topic_name && move.partition_id === partition_id),
+  );
+  const followers = ({ isr, adding_replicas }: Copy) => new Set([...isr, ...adding_replicas]).size - 1;
+  const sentBy = (id: number) =>
+    sumOf(throttled.map((one) => (one.leader_id === id ? one.writtenBytes * followers(one) : 0)));
+  const receivedBy = (id: number) =>
+    sumOf(throttled.map((one) => (one.adding_replicas.includes(id) ? one.writtenBytes : 0)));
+  return throttled.flatMap((copy) => {
+    const neededRate = Math.max(sentBy(copy.leader_id), ...copy.adding_replicas.map(receivedBy));
+    return rate > 0 && neededRate >= rate ? { ...copy, neededRate: Math.round(neededRate) } : [];
+  });
+}

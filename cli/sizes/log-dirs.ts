@@ -1,0 +1,101 @@
+// What brokers report about their log directories, and the output of kafka-log-dirs.sh as one source of it.
+
+import * as v from "valibot";
+import { readText } from "../../host/controller/controller-file.ts";
+import { usageError } from "../command/exit-status.ts";
+
+/** A log directory that is online. */
+export interface LogDir {
+  /** Of its volume; null if the source lacks it. */
+  readonly totalBytes: number | null;
+  /** All of the volume that the broker cannot use any more. Without the size of the volume, the bytes of the replicas. */
+  readonly usedBytes: number;
+  readonly isCordoned: boolean;
+  /** The bytes of each replica, by `partitionName`. */
+  readonly replicas: ReadonlyMap<string, number>;
+}
+
+/** By broker id. A broker that has not reported is absent. */
+export type LogDirs = ReadonlyMap<number, readonly LogDir[]>;
+
+export interface NamedPartition {
+  readonly topic_name: string;
+  readonly partition_id: number;
+}
+
+const bytes = v.pipe(v.number(), v.minValue(0));
+const REPLICA = v.object({ partition: v.string(), size: bytes, isFuture: v.optional(v.boolean()) });
+const DIRECTORY = v.object({
+  error: v.nullish(v.string(), null),
+  partitions: v.array(REPLICA),
+  totalBytes: v.optional(bytes),
+  usableBytes: v.optional(bytes),
+});
+const FILE = v.pipe(
+  v.string(),
+  v.parseJson(),
+  v.object({ brokers: v.array(v.object({ broker: v.number(), logDirs: v.array(DIRECTORY) })) }),
+);
+
+/** The name of a replica's folder, which kafka-log-dirs.sh prints. */
+export function partitionName({ topic_name, partition_id }: NamedPartition): string {
+  return `${topic_name}-${partition_id}`;
+}
+
+/** Undefined if the broker has not reported the replica. */
+export function replicaBytes(logDirs: LogDirs, brokerId: number, name: string): number | undefined {
+  return logDirs
+    .get(brokerId)
+    ?.find(({ replicas }) => replicas.has(name))
+    ?.replicas.get(name);
+}
+
+/** The largest replica on these brokers; undefined if none has reported one. */
+export function partitionBytes(
+  logDirs: LogDirs,
+  brokerIds: readonly number[],
+  name: string,
+): number | undefined {
+  const sizes = brokerIds.flatMap((id) => replicaBytes(logDirs, id, name) ?? []);
+  return sizes.length === 0 ? undefined : Math.max(...sizes);
+}
+
+/** A future replica is the incomplete copy of a move between two directories of a broker. */
+export function logDirOf(
+  { partitions, totalBytes = -1, usableBytes = -1 }: Omit<v.InferOutput<typeof DIRECTORY>, "error">,
+  isCordoned = false,
+): LogDir {
+  const current = partitions.filter(({ isFuture }) => isFuture !== true);
+  const hasVolume = totalBytes > 0 && usableBytes >= 0;
+  return {
+    totalBytes: hasVolume ? totalBytes : null,
+    usedBytes: hasVolume ? totalBytes - usableBytes : sumOf(partitions.map(({ size }) => size)),
+    isCordoned,
+    replicas: new Map(current.map(({ partition, size }) => [partition, size])),
+  };
+}
+
+/** Reads the output of `kafka-log-dirs.sh --describe`, with or without its lines of text. Throws a usage error. */
+export function readSizeFile(path: string): LogDirs {
+  const text = readText(path);
+  const parsed = v.safeParse(FILE, text.slice(Math.max(text.search(/^\{/m), 0)));
+  if (!parsed.success) {
+    const field = v.getDotPath(parsed.issues[0]);
+    const problem = field === null ? "It has no JSON" : `The field ${field} is missing or invalid`;
+    throw usageError(
+      `Cannot read ${path}. ${problem}. Expected the output of kafka-log-dirs.sh --describe.`,
+    );
+  }
+  return new Map(
+    parsed.output.brokers.map(({ broker, logDirs }) => [
+      broker,
+      logDirs.filter(({ error }) => error === null).map((one) => logDirOf(one)),
+    ]),
+  );
+}
+
+export function sumOf(numbers: Iterable<number>): number {
+  let sum = 0;
+  for (const number of numbers) sum += number;
+  return sum;
+}

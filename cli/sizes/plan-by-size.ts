@@ -1,0 +1,66 @@
+// Plans `rebalance --by size`: reads the partitions, and gives the search what it may move.
+
+import type { MetadataItemPartition } from "../../client/generated/types.ts";
+import type { QuorateClient } from "../../client/quorate-client.ts";
+import { MIN_ISR_CONFIG } from "../../src/state/partitions/min-isr.ts";
+import { isInScope } from "../../src/state/planning/goal-rules.ts";
+import type { Scope } from "../../src/state/planning/plan.ts";
+import type { ClusterSizes } from "./cluster-sizes.ts";
+import { type DiskLimits, percentOf } from "./disk-check.ts";
+import { diskUse, joined, type Move } from "./disk-use.ts";
+import { partitionBytes, partitionName } from "./log-dirs.ts";
+import { evenOutBytes } from "./size-search.ts";
+
+interface SizeGoal extends Scope, DiskLimits {
+  /** The brokers between which a rebalance may move replicas. */
+  readonly brokerIds: readonly number[];
+}
+
+/** Like the controller's planner, it skips partitions without a leader, and those with fewer replicas than min.insync.replicas. */
+export async function planBySize(
+  client: QuorateClient,
+  { logDirs, backlog }: ClusterSizes,
+  goal: SizeGoal,
+): Promise<Move[]> {
+  const { racks, partitions, minIsrOf } = await readMetadata(client);
+  const sized = partitions.map((partition) => {
+    const { topic_name: topic, replica_ids, removing_replicas, leader_id } = partition;
+    const replicas = replica_ids.filter((id) => !removing_replicas.includes(id));
+    const isSkipped = leader_id < 0 || replicas.length < minIsrOf(topic);
+    const bytes = partitionBytes(logDirs, replica_ids, partitionName(partition)) ?? 0;
+    return { bytes, replicas, isFixed: isSkipped || !isInScope(goal, topic) };
+  });
+  const planned = evenOutBytes({
+    racks,
+    brokerIds: goal.brokerIds.filter((id) => logDirs.has(id)),
+    partitions: sized,
+    canTake(id, arrivals) {
+      if (goal.toBrokerIds?.includes(id) === false) return false;
+      const use = diskUse(logDirs.get(id) ?? [], joined(arrivals, backlog.arrivals.get(id)));
+      return percentOf(use?.peak ?? 0) <= goal.maxDiskPercent;
+    },
+  });
+  return partitions.flatMap(({ topic_name, partition_id }, index) => {
+    const from_replicas = sized[index]?.replicas ?? [];
+    const to_replicas = planned[index] ?? [];
+    const isSame = to_replicas.every((id) => from_replicas.includes(id));
+    return isSame ? [] : { topic_name, partition_id, from_replicas, to_replicas };
+  });
+}
+
+async function readMetadata(client: QuorateClient) {
+  const racks = new Map<number, string | null>();
+  const partitions: MetadataItemPartition[] = [];
+  const minIsrs = new Map<string, number>();
+  for await (const item of client.log.image()) {
+    if (item.type === "BROKER") racks.set(item.broker_id, item.rack);
+    if (item.type === "PARTITION") partitions.push(item);
+    if (item.type === "CONFIG" && item.resource_type === "TOPIC" && item.name === MIN_ISR_CONFIG)
+      minIsrs.set(item.resource_name, Number(item.value));
+  }
+  // The default can come from the properties of the controller, which the image lacks.
+  const plain = partitions.find(({ topic_name }) => !minIsrs.has(topic_name));
+  const config = plain && (await client.topicConfigs.get(plain.topic_name, MIN_ISR_CONFIG));
+  const minIsrOf = (topic: string) => minIsrs.get(topic) ?? Number(config?.value.value);
+  return { racks, partitions, minIsrOf };
+}
