@@ -51,7 +51,7 @@ export class OperationsArea extends OperationsEndpoints {
 }
 
 /** In Kafka's notation, which is base64url. */
-function randomUuid(): string {
+export function randomUuid(): string {
   const bytes = crypto.getRandomValues(new Uint8Array(UUID_BYTES));
   return btoa(String.fromCharCode(...bytes))
     .replaceAll("+", "-")

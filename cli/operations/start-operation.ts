@@ -1,0 +1,179 @@
+// Checks the moves of a plan against the disks, and starts exactly these moves.
+
+import type {
+  KafkaOperation,
+  QuorateClient,
+  StartOperationRequest,
+} from "../../client/quorate-client.ts";
+import { operationTitle, rateText } from "../../client/sentences/operations.ts";
+import { counted, grouped } from "../../client/sentences/words.ts";
+import { listed } from "../../host/output/table.ts";
+import { randomUuid } from "../../client/areas/operations.ts";
+import { MAX_LISTED_MOVES } from "../../src/state/operations/assignments.ts";
+import { DEFAULT_RATE_BYTES_PER_SECOND } from "../../src/state/operations/decide-operation-change.ts";
+import { RISKS, type RiskName } from "../../src/state/planning/plan.ts";
+import { CommandError, ExitStatus } from "../command/exit-status.ts";
+import { type Output, report } from "../command/output.ts";
+import { type ClusterSizes, readSizes } from "../sizes/cluster-sizes.ts";
+import { checkDisks, type DiskCheck, type DiskLimits, diskLines } from "../sizes/disk-check.ts";
+import type { Move } from "../sizes/disk-use.ts";
+import { DEFAULT_DISK_PERCENT, type ExecuteOptions, UNKNOWN_SIZES } from "./operation-options.ts";
+import { waitForOperation } from "./wait-for-operation.ts";
+
+export interface Proposal {
+  readonly request: StartOperationRequest;
+  readonly moves: readonly Move[];
+  /** The further moves, in topics that the caller may not describe. */
+  readonly hiddenCount?: number;
+  /** Those that the controller has found. */
+  readonly risks?: readonly RiskName[];
+  /** The brokers that `--to` can name. */
+  readonly receiverIds?: readonly number[];
+  /** If the plan has needed them already. */
+  readonly sizes?: ClusterSizes;
+}
+
+export interface CheckedProposal extends Proposal {
+  /** Null if nothing is copied. */
+  readonly check: DiskCheck | null;
+  readonly lines: readonly string[];
+}
+
+/** With the longest names, this many fit into a request. */
+const ASSIGNMENTS_PER_PART = 2048;
+
+export function limitsOf({ maxDiskPercent, rate }: ExecuteOptions): DiskLimits {
+  return {
+    maxDiskPercent: maxDiskPercent ?? DEFAULT_DISK_PERCENT,
+    rate: rate ?? DEFAULT_RATE_BYTES_PER_SECOND,
+  };
+}
+
+export async function checkProposal(
+  client: QuorateClient,
+  proposal: Proposal,
+  options: ExecuteOptions,
+): Promise<CheckedProposal> {
+  const { moves, hiddenCount = 0 } = proposal;
+  const isCopy = (move: Move) => move.to_replicas.some((id) => !move.from_replicas.includes(id));
+  const needsSizes = hiddenCount > 0 || moves.some(isCopy);
+  const sizes = proposal.sizes ?? (needsSizes ? await readSizes(client, options) : null);
+  if (sizes === null) return { ...proposal, check: null, lines: [] };
+  const hidden = `The check lacks ${counted(hiddenCount, "partition")}. It requires DESCRIBE permission on all topics of the plan.`;
+  const gaps = hiddenCount > 0 ? [...sizes.gaps, hidden] : sizes.gaps;
+  const check = checkDisks({ ...sizes, gaps }, moves, limitsOf(options));
+  const { full_broker_ids: fullIds, unchecked } = check;
+  const lines = [
+    ...diskLines(check, limitsOf(options)),
+    ...(fullIds.length === 0 ? [] : ["", fullDiskText(proposal, check, options)]),
+    ...(unchecked.length === 0
+      ? []
+      : ["", `Risk ${UNKNOWN_SIZES}: The plan could fill a disk unnoticed.`, ...unchecked]),
+  ];
+  return { ...proposal, check, lines };
+}
+
+function fullDiskText(
+  { request, receiverIds = [] }: Proposal,
+  { brokers, full_broker_ids: fullIds }: DiskCheck,
+  options: ExecuteOptions,
+): string {
+  const { maxDiskPercent } = limitsOf(options);
+  const full = brokers
+    .filter(({ broker_id }) => fullIds.includes(broker_id))
+    .map((one) => `broker ${one.broker_id} to ${one.disk_percent_peak}%`);
+  const others = brokers
+    .filter(({ broker_id }) => receiverIds.includes(broker_id) && !fullIds.includes(broker_id))
+    .filter(({ disk_percent_peak }) => (disk_percent_peak ?? 0) <= maxDiskPercent)
+    .map(({ broker_id }) => broker_id);
+  return [
+    `The plan would fill a disk of ${listed(full)}, above the limit of ${maxDiskPercent}% (--max-disk-percent).`,
+    request.goal === "rebalance" && "`quorate rebalance --by size` plans within the limit.",
+    others.length > 0
+      ? `To copy only to the other brokers, use \`--to ${others.join()}\`.`
+      : "Free space there, or choose other brokers.",
+  ]
+    .filter((sentence) => sentence !== false)
+    .join(" ");
+}
+
+/** Throws if a disk would be too full, and if sizes are unknown and that risk is not accepted. */
+export async function startOperation(
+  client: QuorateClient,
+  proposal: CheckedProposal,
+  options: ExecuteOptions,
+): Promise<Output> {
+  const { request, moves, check, hiddenCount = 0 } = proposal;
+  // Without any sizes nothing was checked, so the controller may plan by itself.
+  const isListed = request.goal === "assignments" || (hiddenCount === 0 && check?.brokers.length !== 0);
+  const assignments =
+    request.assignments ??
+    moves.map(({ topic_name, partition_id, to_replicas: replicas }) => ({ topic_name, partition_id, replicas }));
+  const refusal =
+    isListed && assignments.length > MAX_LISTED_MOVES
+      ? `One operation can run ${grouped(MAX_LISTED_MOVES)} checked moves. Divide the plan with --to or --topics, or divide the file.`
+      : refusalOf(proposal, options);
+  if (refusal !== null) {
+    // No option helps if the controller refuses anyway, so its reason comes first.
+    await validateRequest(client, request, RISKS);
+    throw new CommandError(`${refusal} Nothing was changed.`, ExitStatus.REFUSED);
+  }
+  const operation = await sendParts(client, {
+    ...request,
+    ...(isListed && { assignments }),
+    accept: controllerRisks(options),
+    rate_bytes_per_second: options.rate,
+    max_moves_per_broker: options.movesPerBroker,
+  });
+  report(`Started the ${operationTitle(operation)}. Rate: ${rateText(operation.rate_bytes_per_second)}.`);
+  report("It continues without this command. See `quorate reassignment list`.");
+  return options.wait ? waitForOperation(client, operation, options) : { value: operation, lines: [] };
+}
+
+function refusalOf(proposal: CheckedProposal, options: ExecuteOptions): string | null {
+  const { check, risks = [] } = proposal;
+  if (check === null) return null;
+  if (check.full_broker_ids.length > 0) return "The plan would fill a disk beyond the limit.";
+  if (check.unchecked.length === 0 || options.accept?.includes(UNKNOWN_SIZES)) return null;
+  return `Cannot check that the disks have room for the plan. Provide the sizes with --command-config or --sizes, or check the disks yourself and add \`--accept ${[...risks, UNKNOWN_SIZES].join()}\`.`;
+}
+
+export function controllerRisks({ accept = [] }: ExecuteOptions): RiskName[] {
+  return accept.filter((risk) => risk !== UNKNOWN_SIZES);
+}
+
+/** Rejects if the controller would refuse the request. */
+export async function validateRequest(
+  client: QuorateClient,
+  request: StartOperationRequest,
+  accept: readonly RiskName[],
+): Promise<void> {
+  for (const part of partsOf(request))
+    await client.operations.start({ ...part, accept, validate_only: true });
+}
+
+async function sendParts(client: QuorateClient, request: StartOperationRequest): Promise<KafkaOperation> {
+  const operation_id = randomUuid();
+  const [first = request, ...rest] = partsOf({ ...request, operation_id });
+  let { value } = await client.operations.start(first);
+  try {
+    for (const part of rest) ({ value } = await client.operations.start(part));
+  } catch (error) {
+    // No move has started. An extended decommission keeps its earlier id, and must go on.
+    const { value: current } = await client.operations.current();
+    if (current?.operation_id === operation_id) await client.operations.cancel();
+    throw error;
+  }
+  return value;
+}
+
+function partsOf(request: StartOperationRequest): StartOperationRequest[] {
+  const { assignments = [] } = request;
+  const count = Math.ceil(assignments.length / ASSIGNMENTS_PER_PART);
+  if (count <= 1) return [request];
+  return Array.from({ length: count }, (_, index) => ({
+    ...request,
+    assignments: assignments.slice(index * ASSIGNMENTS_PER_PART, (index + 1) * ASSIGNMENTS_PER_PART),
+    assignments_part: index === 0 ? "first" : index < count - 1 ? "middle" : "last",
+  }));
+}
