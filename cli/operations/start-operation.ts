@@ -174,6 +174,6 @@ function partsOf(request: StartOperationRequest): StartOperationRequest[] {
   return Array.from({ length: count }, (_, index) => ({
     ...request,
     assignments: assignments.slice(index * ASSIGNMENTS_PER_PART, (index + 1) * ASSIGNMENTS_PER_PART),
-    assignments_part: index === 0 ? "first" : index < count - 1 ? "middle" : "last",
+    has_more_assignments: index < count - 1,
   }));
 }
