@@ -64,6 +64,10 @@ export function addTopicCommands(program: Command): void {
           "save",
           "to",
           "accept",
+          "commandConfig",
+          "sizes",
+          "diskSize",
+          "maxDiskPercent",
         ]),
     )
     .addOption(dryRunOption().conflicts("execute"))

@@ -34,7 +34,12 @@ export function readAssignmentFile(path: string): Assignment[] {
     const problem = field === null ? issue.message : `The field ${field} is missing or invalid`;
     throw usageError(`Cannot read ${path}. ${problem}. Expected a file such as ${EXAMPLE}`);
   }
+  // The controller compares only the partitions of one request, and a large file takes several.
+  const names = new Set<string>();
   return parsed.output.partitions.map(({ topic, partition, replicas, log_dirs }) => {
+    if (names.has(`${topic}/${partition}`))
+      throw usageError(`${path} lists ${topic}/${partition} twice.`);
+    names.add(`${topic}/${partition}`);
     if (log_dirs.every((directory) => directory === "any"))
       return { topic_name: topic, partition_id: partition, replicas };
     throw usageError(

@@ -27,6 +27,13 @@ export function planLines(plan: KafkaReassignmentPlan): string[] {
     `Rack violations       ${changeText(plan.rack_violations_before, plan.rack_violations_after)}`,
     `Blocked partitions    ${grouped(plan.blocked_count)}`,
     ...blockerLines(plan),
+    ...findingLines(plan),
+  ];
+}
+
+/** The skipped partitions, the warnings and the risks. */
+export function findingLines(plan: KafkaReassignmentPlan): string[] {
+  return [
     ...(plan.skipped_count === 0
       ? []
       : [`Skipped partitions    ${partitionList(plan.skipped_count, plan.skipped_partitions)}`]),

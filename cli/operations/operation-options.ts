@@ -2,13 +2,23 @@
 
 import { type Command, InvalidArgumentError } from "commander";
 import { MAX_ACTIVE_MOVES } from "../../src/state/operations/move-steps.ts";
-import { RISKS, type RiskName } from "../../src/state/planning/plan.ts";
+import { RISKS } from "../../src/state/planning/plan.ts";
 import { countUpTo, integerOf } from "../command/arguments.ts";
 import { usageError } from "../command/exit-status.ts";
+import type { SizeOptions } from "../sizes/cluster-sizes.ts";
 
-export interface ExecuteOptions {
+/** The risk that only the command line can find. */
+export const UNKNOWN_SIZES = "unknown-sizes";
+const ALL_RISKS = [...RISKS, UNKNOWN_SIZES] as const;
+type AcceptedRisk = (typeof ALL_RISKS)[number];
+
+/** The rest is for what producers write during the operation. */
+export const DEFAULT_DISK_PERCENT = 85;
+
+export interface ExecuteOptions extends SizeOptions {
   readonly execute?: boolean;
-  readonly accept?: readonly RiskName[];
+  readonly accept?: readonly AcceptedRisk[];
+  readonly maxDiskPercent?: number;
   readonly wait?: boolean;
   readonly rate?: number;
   readonly movesPerBroker?: number;
@@ -26,9 +36,11 @@ const UNIT_BYTES = new Map([
   ["kb", 1e3],
   ["mb", 1e6],
   ["gb", 1e9],
+  ["tb", 1e12],
   ["kib", 2 ** 10],
   ["mib", 2 ** 20],
   ["gib", 2 ** 30],
+  ["tib", 2 ** 40],
 ]);
 
 export const RATE_HELP = "replication throttle per broker and second, such as 100MiB, or unlimited";
@@ -36,19 +48,20 @@ export const RATE_HELP = "replication throttle per broker and second, such as 10
 /** Bytes per second; 0 for "unlimited". The unit is required, because a move never ends at a rate of 50 bytes. */
 export function rateOf(text: string): number {
   if (text === "unlimited") return 0;
-  const [, amount, unit = ""] =
-    /^(\d+(?:\.\d+)?) ?([a-z]+)(?:\/s)?$/.exec(text.toLowerCase()) ?? [];
-  const rate = Math.round(Number(amount) * (UNIT_BYTES.get(unit) ?? 0));
-  if (Number.isSafeInteger(rate) && rate > 0) return rate;
-  throw new InvalidArgumentError(
-    "Expected a positive size with a unit, such as 500KiB, 100MiB or 1GB, or unlimited.",
-  );
+  return bytesOf(text.replace(/\/s$/i, ""), "500KiB, 100MiB or 1GB, or unlimited");
 }
 
-function addRisks(text: string, before: readonly RiskName[] = []): RiskName[] {
-  const names = text.split(",").map((word) => RISKS.find((name) => name === word));
+function bytesOf(text: string, examples: string): number {
+  const [, amount, unit = ""] = /^(\d+(?:\.\d+)?) ?([a-z]+)$/.exec(text.toLowerCase()) ?? [];
+  const bytes = Math.round(Number(amount) * (UNIT_BYTES.get(unit) ?? 0));
+  if (Number.isSafeInteger(bytes) && bytes > 0) return bytes;
+  throw new InvalidArgumentError(`Expected a positive size with a unit, such as ${examples}.`);
+}
+
+function addRisks(text: string, before: readonly AcceptedRisk[] = []): AcceptedRisk[] {
+  const names = text.split(",").map((word) => ALL_RISKS.find((name) => name === word));
   if (names.every((name) => name !== undefined)) return [...new Set([...before, ...names])];
-  throw new InvalidArgumentError(`Allowed: ${RISKS.join(", ")}.`);
+  throw new InvalidArgumentError(`Allowed: ${ALL_RISKS.join(", ")}.`);
 }
 
 export function addIds(text: string, before: readonly number[] = []): number[] {
@@ -59,12 +72,28 @@ function addNames(text: string, before: readonly string[] = []): string[] {
   return [...new Set([...before, ...text.split(",")])];
 }
 
+export function withCommandConfig(command: Command): Command {
+  return command.option(
+    "--command-config <file>",
+    "client properties for TLS and SASL, with which the command asks the brokers for sizes",
+  );
+}
+
 export function withExecuteOptions(command: Command): Command {
-  return command
+  return withCommandConfig(command)
+    .option("--sizes <file>", "read the sizes from the output of kafka-log-dirs.sh instead")
+    .option("--disk-size <size>", "size of each log directory, which that output lacks", (text) =>
+      bytesOf(text, "500GiB or 4TB"),
+    )
+    .option(
+      "--max-disk-percent <percent>",
+      `refuse a plan that fills a disk further (default: ${DEFAULT_DISK_PERCENT})`,
+      countUpTo(100),
+    )
     .option("--execute", "start the moves; without it the command only prints the plan")
     .option(
       "--accept <risks>",
-      `start despite these risks, which the plan explains (separated by commas): ${RISKS.join(", ")}`,
+      `start despite these risks, which the plan explains (separated by commas): ${ALL_RISKS.join(", ")}`,
       addRisks,
     )
     .option("--wait", "show the progress until the operation has ended")

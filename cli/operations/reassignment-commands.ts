@@ -1,20 +1,28 @@
 // `quorate rebalance` and `quorate reassignment`: move replicas, and control the operation that moves them.
 
-import type { Command } from "commander";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type Command, Option } from "commander";
 import type {
   KafkaPartition,
   KafkaReassignment,
   QuorateClient,
 } from "../../client/quorate-client.ts";
-import { operationTitle, rateText } from "../../client/sentences/operations.ts";
+import { operationTitle, rateText, sizeText } from "../../client/sentences/operations.ts";
 import { counted, duration } from "../../client/sentences/words.ts";
 import { explain, UNKNOWN_TOPIC } from "../../host/output/explain.ts";
-import { RISKS, type RiskName } from "../../src/state/planning/plan.ts";
+import { RISKS } from "../../src/state/planning/plan.ts";
 import { integerOf, partitionOf, TOPIC_OR_PARTITION } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
 import { requestErrorOf, usageError } from "../command/exit-status.ts";
 import { changeOutput, listOutput, note, type Output, report } from "../command/output.ts";
+import {
+  copiesBetween,
+  copyLines,
+  neededRate,
+  takeSample,
+  trendText,
+} from "../sizes/copy-progress.ts";
 import { assignmentFile, readAssignmentFile } from "./assignment-file.ts";
 import { operationLines } from "./operation-lines.ts";
 import {
@@ -22,11 +30,21 @@ import {
   type PlanOptions,
   RATE_HELP,
   rateOf,
+  withCommandConfig,
   withExecuteOptions,
   withTopicOptions,
 } from "./operation-options.ts";
-import { NOT_STARTED, runPlan, startOperation } from "./run-plan.ts";
+import { NOT_STARTED, runPlan, runPlanBySize } from "./run-plan.ts";
+import {
+  checkProposal,
+  controllerRisks,
+  startOperation,
+  validateRequest,
+} from "./start-operation.ts";
 import { waitForOperation } from "./wait-for-operation.ts";
+
+/** Between the two measurements of `reassignment list`. */
+const TREND_MS = 3000;
 
 export function addReassignmentCommands(program: Command): void {
   withTopicOptions(
@@ -35,12 +53,29 @@ export function addReassignmentCommands(program: Command): void {
       "rebalance",
       "spread replicas and leaders evenly across brokers and racks",
     ),
-  ).action(run((client, options: PlanOptions) => runPlan(client, { goal: "rebalance" }, options)));
+  )
+    .addOption(
+      new Option("--by <measure>", "what to even out: the number of replicas, or their bytes")
+        .choices(["count", "size"])
+        .default("count"),
+    )
+    .action(
+      run((client, options: PlanOptions & { readonly by: string }) =>
+        options.by === "size"
+          ? runPlanBySize(client, options)
+          : runPlan(client, { goal: "rebalance" }, options),
+      ),
+    );
   const parent = program
     .command("reassignment")
     .description("watch and control replica moves, such as those of a decommission or rebalance");
   const add = (name: string, description: string) => addClientCommand(parent, name, description);
-  add("list", "show the latest operation (such as a rebalance) and the reassignments in progress")
+  withCommandConfig(
+    add(
+      "list",
+      "show the latest operation (such as a rebalance) and the reassignments in progress",
+    ),
+  )
     .option("--wait", "show the progress until the operation has ended")
     .action(run(listReassignments));
   add("pause", "pause the running operation; moves in progress still finish").action(
@@ -76,15 +111,21 @@ export function addReassignmentCommands(program: Command): void {
 }
 
 /** In the JSON form, `kind` tells the operation from the reassignments. */
-async function listReassignments(client: QuorateClient, { wait }: ExecuteOptions): Promise<Output> {
+async function listReassignments(client: QuorateClient, options: ExecuteOptions): Promise<Output> {
   const { value: operation } = await client.operations.current();
-  if (wait && operation !== null) return waitForOperation(client, operation);
+  if (options.wait && operation !== null) return waitForOperation(client, operation, options);
   const agesMs = new Map(operation?.moves.map((move) => [nameOf(move), move.age_ms]));
   const ageOf = (one: KafkaReassignment) => {
     const ageMs = agesMs.get(nameOf(one));
     return ageMs === undefined ? "-" : duration(ageMs);
   };
-  const reassignments = await client.reassignments.list().all();
+  const { copies, notes } = await measureCopies(client, options);
+  const byName = new Map(copies.map((copy) => [nameOf(copy), copy]));
+  const reassignments = (await client.reassignments.list().all()).map((one) => ({
+    ...one,
+    remaining_bytes: byName.get(nameOf(one))?.remainingBytes ?? null,
+    trend_bytes_per_second: byName.get(nameOf(one))?.trendBytes ?? null,
+  }));
   const table = listOutput(
     reassignments,
     {
@@ -93,14 +134,26 @@ async function listReassignments(client: QuorateClient, { wait }: ExecuteOptions
       ADDING: (one) => one.adding_replicas.join() || "-",
       REMOVING: (one) => one.removing_replicas.join() || "-",
       AGE: ageOf,
+      REMAINING: ({ remaining_bytes: bytes }) => (bytes === null ? "-" : sizeText(bytes)),
+      TREND: ({ trend_bytes_per_second: trend }) => (trend === null ? "-" : trendText(trend)),
     },
     "No reassignment is in progress.",
   );
-  if (operation === null) return table;
+  if (operation === null) return { ...table, notes };
+  const needed_rate_bytes_per_second = neededRate(copies, operation)?.rate ?? null;
   return {
-    value: [operation, ...reassignments],
-    lines: [...operationLines(operation), "", ...table.lines],
+    value: [{ ...operation, needed_rate_bytes_per_second }, ...reassignments],
+    lines: [...operationLines(operation), ...copyLines(copies, operation), "", ...table.lines],
+    notes,
   };
+}
+
+async function measureCopies(client: QuorateClient, options: ExecuteOptions) {
+  const first = await takeSample(client, options);
+  if (copiesBetween(null, first).length === 0) return { copies: [], notes: first.gaps };
+  await sleep(TREND_MS);
+  const second = await takeSample(client, options);
+  return { copies: copiesBetween(first, second), notes: second.gaps };
 }
 
 async function pauseOperation(client: QuorateClient): Promise<Output> {
@@ -168,10 +221,8 @@ async function applyFile(
   options: ExecuteOptions,
 ): Promise<Output> {
   const assignments = readAssignmentFile(path);
-  const goal = { goal: "assignments", assignments } as const;
-  const validate = (accept: readonly RiskName[] = []) =>
-    client.operations.start({ ...goal, accept, validate_only: true });
-  await validate(RISKS);
+  const request = { goal: "assignments", assignments } as const;
+  await validateRequest(client, request, RISKS);
   const targets = new Map(assignments.map((one) => [nameOf(one), one.replicas]));
   const partitions = await readPartitions(
     client,
@@ -199,12 +250,16 @@ async function applyFile(
     note(
       `Warning: the file lowers the replication factor of ${counted(lowered.length, "partition")}.`,
     );
+  const checked = await checkProposal(client, { request, moves }, options);
+  const lines = [...table.lines, ...checked.lines];
   if (!options.execute) {
-    await validate(options.accept).catch((error: unknown) => note(`Warning: ${explain(error)}`));
-    return moves.length === 0 ? table : { ...table, lines: [...table.lines, NOT_STARTED] };
+    await validateRequest(client, request, controllerRisks(options)).catch((error: unknown) =>
+      note(`Warning: ${explain(error)}`),
+    );
+    return moves.length === 0 ? table : { ...table, lines: [...lines, NOT_STARTED] };
   }
-  for (const line of table.lines) report(line);
-  return startOperation(client, goal, options);
+  for (const line of lines) report(line);
+  return startOperation(client, checked, options);
 }
 
 export async function startReassignment(

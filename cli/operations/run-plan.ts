@@ -5,17 +5,19 @@ import type {
   KafkaReassignmentPlan,
   PlanGoal,
   QuorateClient,
-  StartOperationRequest,
 } from "../../client/quorate-client.ts";
-import { hasEnded, operationTitle, rateText } from "../../client/sentences/operations.ts";
-import { counted } from "../../client/sentences/words.ts";
+import { hasEnded, operationTitle } from "../../client/sentences/operations.ts";
+import { brokerList, counted, grouped } from "../../client/sentences/words.ts";
 import { showProgress } from "../../host/output/progress.ts";
-import { CommandError, ExitStatus } from "../command/exit-status.ts";
+import { present } from "../../src/base/assert.ts";
+import { CommandError, ExitStatus, usageError } from "../command/exit-status.ts";
 import { isJson, note, type Output, report } from "../command/output.ts";
+import { readSizes } from "../sizes/cluster-sizes.ts";
+import { planBySize } from "../sizes/plan-by-size.ts";
 import { assignmentFile } from "./assignment-file.ts";
-import { planLines } from "./operation-lines.ts";
-import { type ExecuteOptions, type PlanOptions, scopeOf } from "./operation-options.ts";
-import { waitForOperation } from "./wait-for-operation.ts";
+import { findingLines, planLines } from "./operation-lines.ts";
+import { type PlanOptions, scopeOf } from "./operation-options.ts";
+import { checkProposal, limitsOf, type Proposal, startOperation } from "./start-operation.ts";
 
 export const NOT_STARTED = "Nothing was changed. Add --execute to start.";
 
@@ -25,54 +27,106 @@ export async function runPlan(
   purpose: PlanGoal,
   options: PlanOptions,
 ): Promise<Output> {
-  const { save, execute } = options;
   const goal = { ...purpose, ...scopeOf(options) };
   showProgress("Planning");
-  const plan = await readPlan(client, goal, save !== undefined || (isJson() && !execute));
-  if (!isJson() || execute) for (const line of planLines(plan)) report(line);
-  if (save !== undefined) savePlan(plan, save);
-  if (execute) return startOperation(client, goal, options);
+  let plan: KafkaReassignmentPlan | undefined;
+  const data: KafkaReassignmentPlan["data"][number][] = [];
+  for await (const { value } of client.operations.plan(goal).pages()) {
+    plan ??= { ...value, metadata: { ...value.metadata, next: null }, data };
+    data.push(...value.data);
+  }
+  const summary = present(plan, "a list has at least one page");
+  const proposal = { request: goal, moves: data, hiddenCount: summary.move_count - data.length };
+  const shown = { value: summary, lines: planLines(summary), blockedCount: summary.blocked_count };
+  return runProposal(client, { ...proposal, ...limitsOfPlan(summary) }, shown, options);
+}
+
+/** The controller's plan tells which brokers and partitions a rebalance may change. Its moves are not used. */
+export async function runPlanBySize(client: QuorateClient, options: PlanOptions): Promise<Output> {
+  const { to_broker_ids, ...topics } = scopeOf(options);
+  showProgress("Planning");
+  const listing = client.operations.plan({ goal: "rebalance", ...topics }, { pageSize: 1 });
+  const { value: plan } = await listing.first();
+  const { risks, receiverIds } = limitsOfPlan(plan);
+  const unusable = to_broker_ids?.filter((id) => !receiverIds.includes(id)) ?? [];
+  if (unusable.length > 0)
+    throw usageError(
+      `--to names ${brokerList(unusable)}, but only ${brokerList(receiverIds)} can get replicas now.`,
+    );
+  const sizes = await readSizes(client, options);
+  if (sizes.logDirs.size === 0)
+    throw new CommandError(
+      ["--by size needs the sizes of the partitions. Nothing was changed.", ...sizes.gaps].join(
+        "\n",
+      ),
+      ExitStatus.REFUSED,
+    );
+  showProgress("Planning");
+  const scope = {
+    topics: options.topics,
+    excludeTopics: options.excludeTopics,
+    toBrokerIds: options.to,
+  };
+  const moves = await planBySize(client, sizes, {
+    ...scope,
+    ...limitsOf(options),
+    brokerIds: receiverIds,
+  });
+  const { skipped_count, skipped_partitions } = plan;
+  const value = {
+    move_count: moves.length,
+    skipped_count,
+    skipped_partitions,
+    risks: plan.risks,
+    data: moves,
+  };
+  const lines = [
+    `Partitions to change  ${grouped(moves.length)}`,
+    ...findingLines({ ...plan, warnings: [] }),
+  ];
+  const request = { goal: "rebalance", ...scopeOf(options) } as const;
+  return runProposal(
+    client,
+    { request, moves, risks, sizes },
+    { value, lines, blockedCount: 0 },
+    options,
+  );
+}
+
+function limitsOfPlan({ risks, brokers }: KafkaReassignmentPlan) {
+  const receivers = brokers.filter(({ can_receive_replicas }) => can_receive_replicas);
+  return {
+    risks: risks.map(({ risk }) => risk),
+    receiverIds: receivers.map(({ broker_id }) => broker_id),
+  };
+}
+
+async function runProposal(
+  client: QuorateClient,
+  proposal: Proposal,
+  shown: Output & { readonly blockedCount: number },
+  options: PlanOptions,
+): Promise<Output> {
+  const { save, execute } = options;
+  const { moves, hiddenCount = 0 } = proposal;
+  const checked = await checkProposal(client, proposal, options);
+  if (!isJson() || execute) for (const line of [...shown.lines, ...checked.lines]) report(line);
+  if (save !== undefined) savePlan(proposal, save);
+  if (execute) return startOperation(client, checked, options);
   const { value: current } = await client.operations.current();
   if (current !== null && !hasEnded(current))
     note(
       `Warning: the ${operationTitle(current)} has not ended, and a cluster runs one operation at a time.`,
     );
-  const isEmpty = plan.move_count + plan.blocked_count === 0;
-  return { value: plan, lines: [isEmpty ? "No partition needs to change." : NOT_STARTED] };
+  const isEmpty = moves.length + hiddenCount + shown.blockedCount === 0;
+  const value = { ...shown.value, sizes: checked.check };
+  return { value, lines: [isEmpty ? "No partition needs to change." : NOT_STARTED] };
 }
 
-export async function startOperation(
-  client: QuorateClient,
-  goal: StartOperationRequest,
-  { accept, rate, movesPerBroker, wait }: ExecuteOptions,
-): Promise<Output> {
-  const { value } = await client.operations.start({
-    ...goal,
-    accept,
-    rate_bytes_per_second: rate,
-    max_moves_per_broker: movesPerBroker,
-  });
-  report(`Started the ${operationTitle(value)}. Rate: ${rateText(value.rate_bytes_per_second)}.`);
-  report("It continues without this command. See `quorate reassignment list`.");
-  return wait ? waitForOperation(client, value) : { value, lines: [] };
-}
-
-/** Without `needsMoves`, only the summary is complete. */
-async function readPlan(
-  client: QuorateClient,
-  goal: PlanGoal,
-  needsMoves: boolean,
-): Promise<KafkaReassignmentPlan> {
-  const { value, offset } = await client.operations.plan(goal, { pageSize: 1 }).first();
-  if (!needsMoves) return value;
-  const data = await client.operations.plan(goal, { atOffset: offset ?? undefined }).all();
-  return { ...value, metadata: { ...value.metadata, next: null }, data };
-}
-
-function savePlan({ data, move_count }: KafkaReassignmentPlan, path: string): void {
-  if (data.length < move_count) {
+function savePlan({ moves: data, hiddenCount = 0 }: Proposal, path: string): void {
+  if (hiddenCount > 0) {
     throw new CommandError(
-      `The file would lack ${counted(move_count - data.length, "partition")}. Saving the plan requires DESCRIBE permission on all of its topics. Nothing was changed.`,
+      `The file would lack ${counted(hiddenCount, "partition")}. Saving the plan requires DESCRIBE permission on all of its topics. Nothing was changed.`,
       ExitStatus.DENIED,
     );
   }

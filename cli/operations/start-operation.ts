@@ -1,5 +1,6 @@
 // Checks the moves of a plan against the disks, and starts exactly these moves.
 
+import { randomUuid } from "../../client/areas/operations.ts";
 import type {
   KafkaOperation,
   QuorateClient,
@@ -8,7 +9,6 @@ import type {
 import { operationTitle, rateText } from "../../client/sentences/operations.ts";
 import { counted, grouped } from "../../client/sentences/words.ts";
 import { listed } from "../../host/output/table.ts";
-import { randomUuid } from "../../client/areas/operations.ts";
 import { MAX_LISTED_MOVES } from "../../src/state/operations/assignments.ts";
 import { DEFAULT_RATE_BYTES_PER_SECOND } from "../../src/state/operations/decide-operation-change.ts";
 import { RISKS, type RiskName } from "../../src/state/planning/plan.ts";
@@ -105,10 +105,15 @@ export async function startOperation(
 ): Promise<Output> {
   const { request, moves, check, hiddenCount = 0 } = proposal;
   // Without any sizes nothing was checked, so the controller may plan by itself.
-  const isListed = request.goal === "assignments" || (hiddenCount === 0 && check?.brokers.length !== 0);
+  const isListed =
+    request.goal === "assignments" || (hiddenCount === 0 && check?.brokers.length !== 0);
   const assignments =
     request.assignments ??
-    moves.map(({ topic_name, partition_id, to_replicas: replicas }) => ({ topic_name, partition_id, replicas }));
+    moves.map(({ topic_name, partition_id, to_replicas: replicas }) => ({
+      topic_name,
+      partition_id,
+      replicas,
+    }));
   const refusal =
     isListed && assignments.length > MAX_LISTED_MOVES
       ? `One operation can run ${grouped(MAX_LISTED_MOVES)} checked moves. Divide the plan with --to or --topics, or divide the file.`
@@ -125,9 +130,13 @@ export async function startOperation(
     rate_bytes_per_second: options.rate,
     max_moves_per_broker: options.movesPerBroker,
   });
-  report(`Started the ${operationTitle(operation)}. Rate: ${rateText(operation.rate_bytes_per_second)}.`);
+  report(
+    `Started the ${operationTitle(operation)}. Rate: ${rateText(operation.rate_bytes_per_second)}.`,
+  );
   report("It continues without this command. See `quorate reassignment list`.");
-  return options.wait ? waitForOperation(client, operation, options) : { value: operation, lines: [] };
+  return options.wait
+    ? waitForOperation(client, operation, options)
+    : { value: operation, lines: [] };
 }
 
 function refusalOf(proposal: CheckedProposal, options: ExecuteOptions): string | null {
@@ -152,7 +161,10 @@ export async function validateRequest(
     await client.operations.start({ ...part, accept, validate_only: true });
 }
 
-async function sendParts(client: QuorateClient, request: StartOperationRequest): Promise<KafkaOperation> {
+async function sendParts(
+  client: QuorateClient,
+  request: StartOperationRequest,
+): Promise<KafkaOperation> {
   const operation_id = randomUuid();
   const [first = request, ...rest] = partsOf({ ...request, operation_id });
   let { value } = await client.operations.start(first);
@@ -168,12 +180,15 @@ async function sendParts(client: QuorateClient, request: StartOperationRequest):
 }
 
 function partsOf(request: StartOperationRequest): StartOperationRequest[] {
-  const { assignments = [] } = request;
+  const assignments = request.assignments ?? [];
   const count = Math.ceil(assignments.length / ASSIGNMENTS_PER_PART);
   if (count <= 1) return [request];
   return Array.from({ length: count }, (_, index) => ({
     ...request,
-    assignments: assignments.slice(index * ASSIGNMENTS_PER_PART, (index + 1) * ASSIGNMENTS_PER_PART),
+    assignments: assignments.slice(
+      index * ASSIGNMENTS_PER_PART,
+      (index + 1) * ASSIGNMENTS_PER_PART,
+    ),
     has_more_assignments: index < count - 1,
   }));
 }

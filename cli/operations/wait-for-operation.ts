@@ -7,9 +7,18 @@ import { explain } from "../../host/output/explain.ts";
 import { hasProgress, showProgress } from "../../host/output/progress.ts";
 import { ExitStatus, exitStatusOf } from "../command/exit-status.ts";
 import { note, type Output, report } from "../command/output.ts";
+import type { SizeOptions } from "../sizes/cluster-sizes.ts";
+import {
+  type Copy,
+  copiesBetween,
+  copyLines,
+  type Sample,
+  takeSample,
+} from "../sizes/copy-progress.ts";
 import { obstacleLines } from "./operation-lines.ts";
 
 const POLL_MS = 500;
+const SAMPLE_MS = 10_000;
 const MAX_OUTAGE_MS = 300_000;
 const CANCELLED_STATUS = 2;
 
@@ -17,15 +26,19 @@ const CANCELLED_STATUS = 2;
 export async function waitForOperation(
   client: QuorateClient,
   started: KafkaOperation,
+  options: SizeOptions,
 ): Promise<Output> {
   let operation = started;
   let printed: readonly string[] = [];
+  const meter = new CopyMeter(client, options);
   while (!hasEnded(operation)) {
+    const [remaining, ...advice] = await meter.lines(operation);
     const progress = operation.remaining_moves === null ? "Planning" : operationProgress(operation);
-    const lines = [...(hasProgress() ? [] : [progress]), ...obstacleLines(operation)];
+    const status = remaining === undefined ? [progress] : [progress, remaining];
+    const lines = [...(hasProgress() ? [] : status), ...advice, ...obstacleLines(operation)];
     for (const line of lines) if (!printed.includes(line)) report(line);
     printed = lines;
-    showProgress(progress);
+    showProgress(status.join(". "));
     const current = await poll(client);
     if (current?.operation_id !== started.operation_id)
       throw new Error(
@@ -35,6 +48,43 @@ export async function waitForOperation(
   }
   if (operation.state === "cancelled") process.exitCode = CANCELLED_STATUS;
   return { value: operation, lines: resultLines(operation) };
+}
+
+/** Measures the copies every few seconds. */
+class CopyMeter {
+  readonly #client: QuorateClient;
+  readonly #options: SizeOptions;
+  #sample: Sample | null = null;
+  #copies: Copy[] = [];
+  #dueMs: number;
+  #hasSizes = false;
+
+  constructor(client: QuorateClient, options: SizeOptions) {
+    this.#client = client;
+    this.#options = options;
+    this.#dueMs = options.sizes === undefined ? 0 : Number.POSITIVE_INFINITY;
+  }
+
+  async lines(operation: KafkaOperation): Promise<string[]> {
+    if (operation.moves.length === 0) return [];
+    if (performance.now() >= this.#dueMs) await this.#measure();
+    return copyLines(this.#copies, operation);
+  }
+
+  async #measure(): Promise<void> {
+    const sample = await takeSample(this.#client, this.#options).catch((error: unknown) => {
+      if (exitStatusOf(error) === ExitStatus.UNAVAILABLE) return null;
+      throw error;
+    });
+    this.#copies = sample === null ? [] : copiesBetween(this.#sample, sample);
+    this.#sample = sample;
+    this.#dueMs = performance.now() + SAMPLE_MS;
+    this.#hasSizes ||= sample !== null && sample.logDirs.size > 0;
+    if (this.#hasSizes || sample === null || sample.gaps.length === 0) return;
+    // Further attempts would only fill the logs of the brokers with failed logins.
+    this.#dueMs = Number.POSITIVE_INFINITY;
+    note(`The progress lacks the bytes. ${sample.gaps.join(" ")}`);
+  }
 }
 
 /** An operation takes hours, so the command outlasts elections and restarts of the gateway. */

@@ -30,7 +30,10 @@ const MAX_FAILURES = 10;
 const NEW_FILE = "Run kafka-log-dirs.sh --describe again, for all brokers and topics.";
 
 /** Rejects if a file of the options cannot be read. */
-export async function readSizes(client: QuorateClient, options: SizeOptions): Promise<ClusterSizes> {
+export async function readSizes(
+  client: QuorateClient,
+  options: SizeOptions,
+): Promise<ClusterSizes> {
   showProgress("Reading the sizes");
   const { sizes: path, diskSize = null } = options;
   const brokers = await client.brokers.list().all();

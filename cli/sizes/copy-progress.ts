@@ -5,9 +5,19 @@ import { sizeText } from "../../client/sentences/operations.ts";
 import { counted } from "../../client/sentences/words.ts";
 import { listed } from "../../host/output/table.ts";
 import { askBrokers, type SizeOptions } from "./cluster-sizes.ts";
-import { type LogDirs, type NamedPartition, partitionName, replicaBytes, sumOf } from "./log-dirs.ts";
+import {
+  type LogDirs,
+  type NamedPartition,
+  partitionName,
+  replicaBytes,
+  sumOf,
+} from "./log-dirs.ts";
 
 type Reassignment = NamedPartition & Pick<KafkaPartition, "leader_id" | "isr" | "adding_replicas">;
+
+interface Throttled extends Pick<KafkaOperation, "rate_bytes_per_second"> {
+  readonly moves: readonly Pick<KafkaOperation["moves"][number], keyof NamedPartition>[];
+}
 
 export interface Sample {
   readonly timeMs: number;
@@ -52,8 +62,11 @@ export function copiesBetween(earlier: Sample | null, now: Sample): Copy[] {
 function bytesOf(partition: Reassignment, { logDirs }: Sample) {
   const name = partitionName(partition);
   const leader = replicaBytes(logDirs, partition.leader_id, name);
-  if (leader === undefined || !partition.adding_replicas.every((id) => logDirs.has(id))) return null;
-  const lags = partition.adding_replicas.map((id) => leader - (replicaBytes(logDirs, id, name) ?? 0));
+  if (leader === undefined || partition.adding_replicas.length === 0) return null;
+  if (!partition.adding_replicas.every((id) => logDirs.has(id))) return null;
+  const lags = partition.adding_replicas.map(
+    (id) => leader - (replicaBytes(logDirs, id, name) ?? 0),
+  );
   return { leader, remaining: sumOf(lags.map((lag) => Math.max(lag, 0))) };
 }
 
@@ -64,39 +77,43 @@ export function trendText(bytesPerSecond: number): string {
 }
 
 /** The sum of the copies, and advice if the rate of the operation is too low for some. */
-export function copyLines(copies: readonly Copy[], operation: KafkaOperation | null): string[] {
+export function copyLines(copies: readonly Copy[], operation: Throttled): string[] {
   if (copies.length === 0) return [];
   const remaining = sizeText(sumOf(copies.map(({ remainingBytes }) => remainingBytes)));
   const trends = copies.flatMap(({ trendBytes }) => trendBytes ?? []);
   const trend = trends.length === 0 ? "" : `, ${trendText(sumOf(trends))}`;
   const total = `Remaining  ${remaining} of ${counted(copies.length, "copy", "copies")} in progress${trend}`;
-  const behind = operation === null ? [] : fallingBehind(copies, operation);
-  if (behind.length === 0) return [total];
-  const needed = Math.max(...behind.map(({ neededRate }) => neededRate));
-  const names = listed(behind.map((copy) => `${copy.topic_name}/${copy.partition_id}`));
+  const needed = neededRate(copies, operation);
+  if (needed === null) return [total];
+  const names = listed(needed.copies.map((copy) => `${copy.topic_name}/${copy.partition_id}`));
   // Just above the needed rate, the copy would get almost nothing.
-  const advised = Math.ceil((2 * needed) / 2 ** 20);
+  const advised = Math.ceil((2 * needed.rate) / 2 ** 20);
   return [
     total,
-    `Falling behind ${names}: new messages alone need a rate of ${sizeText(needed)}/s. Run \`quorate reassignment rate ${advised}MiB\`.`,
+    `Falling behind ${names}: new messages alone need a rate of ${sizeText(needed.rate)}/s. Run \`quorate reassignment rate ${advised}MiB\`.`,
   ];
 }
 
-/** The throttle of a leader also counts what it sends to the followers that are in sync (KIP-73). */
-export function fallingBehind(
+/**
+ * The copies that cannot catch up at the rate of the operation, and the bytes per second that new messages take; null if there are
+ * none. The throttle of a leader also counts what it sends to the followers that are in sync (KIP-73).
+ */
+export function neededRate(
   copies: readonly Copy[],
-  { moves, rate_bytes_per_second: rate }: Pick<KafkaOperation, "moves" | "rate_bytes_per_second">,
-): (Copy & { readonly neededRate: number })[] {
+  { moves, rate_bytes_per_second: rate }: Throttled,
+): { readonly copies: readonly Copy[]; readonly rate: number } | null {
   const throttled = copies.filter(({ topic_name, partition_id }) =>
     moves.some((move) => move.topic_name === topic_name && move.partition_id === partition_id),
   );
-  const followers = ({ isr, adding_replicas }: Copy) => new Set([...isr, ...adding_replicas]).size - 1;
+  const followers = ({ isr, adding_replicas }: Copy) =>
+    new Set([...isr, ...adding_replicas]).size - 1;
   const sentBy = (id: number) =>
     sumOf(throttled.map((one) => (one.leader_id === id ? one.writtenBytes * followers(one) : 0)));
   const receivedBy = (id: number) =>
     sumOf(throttled.map((one) => (one.adding_replicas.includes(id) ? one.writtenBytes : 0)));
-  return throttled.flatMap((copy) => {
-    const neededRate = Math.max(sentBy(copy.leader_id), ...copy.adding_replicas.map(receivedBy));
-    return rate > 0 && neededRate >= rate ? { ...copy, neededRate: Math.round(neededRate) } : [];
-  });
+  const needOf = (copy: Copy) =>
+    Math.max(sentBy(copy.leader_id), ...copy.adding_replicas.map(receivedBy));
+  const behind = throttled.filter((copy) => rate > 0 && needOf(copy) >= rate);
+  if (behind.length === 0) return null;
+  return { copies: behind, rate: Math.round(Math.max(...behind.map(needOf))) };
 }

@@ -11,7 +11,15 @@ import { encodeBytes } from "../../src/base/byte-writer.ts";
 import { ErrorCode, errorName } from "../../src/base/error-code.ts";
 import { decodeFrom, skipTags } from "../../src/protocol/codec.ts";
 import { withLengthPrefix } from "../../src/protocol/frame-splitter.ts";
-import { array, bool, int16, int32, int64, schema, string } from "../../src/protocol/schema/schema.ts";
+import {
+  array,
+  bool,
+  int16,
+  int32,
+  int64,
+  schema,
+  string,
+} from "../../src/protocol/schema/schema.ts";
 import { type LogDir, type LogDirs, logDirOf } from "./log-dirs.ts";
 
 const API_KEY = 35;

@@ -44,7 +44,10 @@ export function checkDisks(
       .filter(({ broker_id }) => copies.arrivals.has(broker_id))
       .filter(({ disk_percent_peak }) => (disk_percent_peak ?? 0) > maxDiskPercent)
       .map(({ broker_id }) => broker_id),
-    unchecked: sizes.logDirs.size === 0 && sizes.gaps.length > 0 ? sizes.gaps : gapsOf(sizes, copies, brokers),
+    unchecked:
+      sizes.logDirs.size === 0 && sizes.gaps.length > 0
+        ? sizes.gaps
+        : gapsOf(sizes, copies, brokers),
   };
 }
 
@@ -101,12 +104,12 @@ export function diskLines(check: DiskCheck, { rate }: DiskLimits): string[] {
     ),
   ]);
   return [
+    "",
     ...tableLines(["BROKER", "DATA", "DISK BEFORE", "PEAK", "AFTER"], rows),
     "",
     `Bytes to copy         ${sizeText(check.copied_bytes)}`,
     ...(durationMs === null
       ? []
       : [`Duration              at least ${duration(durationMs)} at ${rateText(rate)}`]),
-    "",
   ];
 }

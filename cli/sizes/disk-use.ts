@@ -94,7 +94,8 @@ export function diskUse(
     if (totalBytes === null) return null;
     const expected = (shares.get(directory) ?? 0) * arrivals.bytes;
     // A replica is not divided, so a directory can exceed its share by the largest one.
-    const peak = (usedBytes + Math.min(expected + arrivals.largestBytes, arrivals.bytes)) / totalBytes;
+    const peak =
+      (usedBytes + Math.min(expected + arrivals.largestBytes, arrivals.bytes)) / totalBytes;
     if (fullest !== null && fullest.peak >= peak) continue;
     const freed = sumOf(departures.map((name) => replicas.get(name) ?? 0));
     const after = Math.max(usedBytes + expected - freed, 0) / totalBytes;

@@ -62,7 +62,13 @@ class SizeSearch {
     const known = new Map<number, Broker>();
     const brokerOf = (id: number): Broker => {
       const rack = racks.get(id);
-      const broker = known.get(id) ?? { id, rack, items: new Set(), bytes: 0, arrivals: NO_ARRIVALS };
+      const broker = known.get(id) ?? {
+        id,
+        rack,
+        items: new Set(),
+        bytes: 0,
+        arrivals: NO_ARRIVALS,
+      };
       known.set(id, broker);
       return broker;
     };
@@ -160,7 +166,8 @@ function movable(from: Broker, to: Broker, maxBytes = Number.POSITIVE_INFINITY):
   for (const item of from.items) {
     if (item.bytes > maxBytes || item.planned.includes(to)) continue;
     let surplus = 0;
-    for (const { rack } of item.planned) surplus += Number(rack === from.rack) - Number(rack === to.rack);
+    for (const { rack } of item.planned)
+      surplus += Number(rack === from.rack) - Number(rack === to.rack);
     if (surplus > 0 || from.rack === to.rack) found.push(item);
   }
   return found.sort((a, b) => b.bytes - a.bytes);

@@ -249,6 +249,7 @@ export interface LogRecordData {
     readonly excludeTopics?: readonly string[];
     readonly toBrokerIds?: readonly number[];
     readonly acceptedRisks?: readonly string[];
+    readonly awaitsTargets?: boolean;
   };
   readonly OPERATION_TARGETS_RECORD: {
     readonly page: number;

@@ -2943,7 +2943,11 @@ export interface StartOperationRequest {
   readonly topic_name?: string | undefined;
   /** For the goal replication-factor: the new number of replicas of each partition. */
   readonly replication_factor?: number | undefined;
-  /** For the goal assignments: the new replicas of each partition. */
+  /**
+   * The new replicas of partitions. With another goal than assignments, the operation makes
+   * these moves instead of planning, and reports any further copy that the goal needs as
+   * blocked.
+   */
   readonly assignments?:
     | readonly {
         /** The name of the topic. */
@@ -2955,6 +2959,11 @@ export interface StartOperationRequest {
       }[]
     | null
     | undefined;
+  /**
+   * Whether a further request with the same operation_id continues the assignments, up to
+   * 200,000 in all. No move starts before the last request.
+   */
+  readonly has_more_assignments?: boolean | undefined;
   /**
    * The replication throttle of each broker; 0 for none. An operation starts with 50 MiB/s by
    * default.

@@ -140,7 +140,10 @@ test("the output of kafka-log-dirs.sh gives the same sizes until it is outdated"
     copied_bytes,
     unchecked: [],
   });
-  await expectRefusal(`${plan} --sizes ${path}`, "brokers 13, 14 is unknown. Set it with --disk-size");
+  await expectRefusal(
+    `${plan} --sizes ${path}`,
+    "brokers 13, 14 is unknown. Set it with --disk-size",
+  );
 
   await fill("later", [[11, 12]], 0);
   const withFile = `${plan} --sizes ${path} --disk-size 1GiB`;
@@ -149,54 +152,75 @@ test("the output of kafka-log-dirs.sh gives the same sizes until it is outdated"
   await expectRefusal(withFile, "It was written 3 h ago.");
 });
 
-test("a rebalance that would fill a disk is refused, and both remedies spare the disk", async () => {
-  const refusal = await expectRefusal("rebalance", /broker 14 to 1\d\d%, above the limit of 85%/);
-  await expectRefusal("rebalance --accept unknown-sizes", "above the limit");
-  const [, bySize] = /`quorate (rebalance --by size)`/.exec(refusal)!;
-  const [, destinations] = /`(--to [\d,]+)`/.exec(refusal)!;
-  expect(destinations).toBe("--to 11,12,13");
+test(
+  "a rebalance that would fill a disk is refused, and both remedies spare the disk",
+  async () => {
+    const refusal = await expectRefusal("rebalance", /broker 14 to 1\d\d%, above the limit of 85%/);
+    await expectRefusal("rebalance --accept unknown-sizes", "above the limit");
+    const [, bySize] = /`quorate (rebalance --by size)`/.exec(refusal)!;
+    const [, destinations] = /`(--to [\d,]+)`/.exec(refusal)!;
+    expect(destinations).toBe("--to 11,12,13");
 
-  expect(await succeed(`${bySize} --execute --wait`)).toContain("The rebalance is completed");
-  expect(await succeed(`${bySize}`)).toContain("No partition needs to change.");
-  await succeed(`rebalance ${destinations} --execute --wait`);
-  await cluster.untilInSync();
-  expect(cluster.broker(14).isAlive).toBe(true);
-  const replicas = await cluster.client.brokers.listReplicas(14).all();
-  expect(replicas.map(({ topic_name }) => topic_name)).not.toContain("events");
-}, TIMEOUT_MS);
+    expect(await succeed(`${bySize} --execute --wait`)).toContain("The rebalance is completed");
+    expect(await succeed(`${bySize}`)).toContain("No partition needs to change.");
+    await succeed(`rebalance ${destinations} --execute --wait`);
+    await cluster.untilInSync();
+    expect(cluster.broker(14).isAlive).toBe(true);
+    const replicas = await cluster.client.brokers.listReplicas(14).all();
+    expect(replicas.map(({ topic_name }) => topic_name)).not.toContain("events");
+  },
+  TIMEOUT_MS,
+);
 
-test("a copy that falls behind names its rate, and ends with the printed command", async () => {
-  await addBroker(NEW, ["a", "b"].map((name) => join(folder.path, name)));
-  await fill("hot", [[11, 12, 13]], 30);
-  // 1.2 MB/s, to three followers during the move.
-  const load = cluster.session.produceLoad("hot", { prefix: "x".repeat(60_000), intervalMs: 50 });
-  await succeed("broker decommission 13 --to 15 --topics hot --execute --rate 2MiB --max-disk-percent 100");
-  const advice =
-    /Falling behind hot\/0: new messages alone need a rate of [2-6](?:\.\d)? MiB\/s. Run `quorate (reassignment rate \d+MiB)`/;
-  let listing = "";
-  await expect
-    .poll(async () => {
-      listing = await succeed("reassignment list");
-      return listing;
-    }, PATIENCE)
-    .toMatch(advice);
-  expect(listing).toMatch(/^hot +0 +15 +13 +\d+ m?s +[\d.]+ MiB +\w+ by [\d.]+ \w+\/s$/m);
+test(
+  "a copy that falls behind names its rate, and ends with the printed command",
+  async () => {
+    await addBroker(
+      NEW,
+      ["a", "b"].map((name) => join(folder.path, name)),
+    );
+    await fill("hot", [[11, 12, 13]], 30);
+    // 1.2 MB/s, to three followers during the move.
+    const load = cluster.session.produceLoad("hot", { prefix: "x".repeat(60_000), intervalMs: 50 });
+    await succeed(
+      "broker decommission 13 --to 15 --topics hot --execute --rate 2MiB --max-disk-percent 100",
+    );
+    const advice =
+      /Falling behind hot\/0: new messages alone need a rate of [2-6](?:\.\d)? MiB\/s. Run `quorate (reassignment rate \d+MiB)`/;
+    let listing = "";
+    await expect
+      .poll(async () => {
+        listing = await succeed("reassignment list");
+        return listing;
+      }, PATIENCE)
+      .toMatch(advice);
+    expect(listing).toMatch(/^hot +0 +15 +13 +\d+ m?s +[\d.]+ MiB +\w+ by [\d.]+ \w+\/s$/m);
 
-  await succeed(advice.exec(listing)![1]!);
-  const waited = await succeed("reassignment list --wait");
-  expect(waited).toMatch(/^Remaining +[\d.]+ MiB of 1 copy in progress/m);
-  expect(waited).toContain("is completed: 1 move finished.");
-  expect(await load.stop()).toMatchObject({ failures: 0 });
-}, TIMEOUT_MS);
+    await succeed(advice.exec(listing)![1]!);
+    const waited = await succeed("reassignment list --wait");
+    expect(waited).toMatch(/^Remaining +[\d.]+ MiB of 1 copy in progress/m);
+    expect(waited).toContain("is completed: 1 move finished.");
+    expect(await load.stop()).toMatchObject({ failures: 0 });
+  },
+  TIMEOUT_MS,
+);
 
-test("a dead broker is decommissioned with the sizes of the other replicas", async () => {
-  await cluster.broker(13).kill();
-  await expect.poll(async () => (await cluster.client.brokers.get(13)).value.is_fenced, PATIENCE).toBe(true);
-  const plan = "broker decommission 13 --to 11,12,15 --max-disk-percent 100";
-  const { unchecked, copied_bytes } = await check(plan);
-  expect(unchecked).toEqual([]);
-  expect(copied_bytes).toBeGreaterThan(10_000_000);
-  expect(await succeed(`${plan} --execute --wait`)).toContain("Broker 13 is empty and safe to stop.");
-  expect((await cluster.traffic.takeWaits()).failedSends).toEqual([]);
-  expect(await cluster.traffic.countLost()).toBe(0);
-}, TIMEOUT_MS);
+test(
+  "a dead broker is decommissioned with the sizes of the other replicas",
+  async () => {
+    await cluster.broker(13).kill();
+    await expect
+      .poll(async () => (await cluster.client.brokers.get(13)).value.is_fenced, PATIENCE)
+      .toBe(true);
+    const plan = "broker decommission 13 --to 11,12,15 --max-disk-percent 100";
+    const { unchecked, copied_bytes } = await check(plan);
+    expect(unchecked).toEqual([]);
+    expect(copied_bytes).toBeGreaterThan(10_000_000);
+    expect(await succeed(`${plan} --execute --wait`)).toContain(
+      "Broker 13 is empty and safe to stop.",
+    );
+    expect((await cluster.traffic.takeWaits()).failedSends).toEqual([]);
+    expect(await cluster.traffic.countLost()).toBe(0);
+  },
+  TIMEOUT_MS,
+);

@@ -34,6 +34,7 @@ export const OWN_RECORDS_OF_EACH_TYPE: readonly ExtensionRecord[] = [
       toBrokerIds: [1],
       acceptedRisks: ["outage"],
       targetPages: 1,
+      awaitsTargets: true,
       principal: "User:alice",
       startedMs: 1_700_000_000_000,
       endedMs: -1,

@@ -53,6 +53,8 @@ export const REQUESTED_CHANGE = v.variant("what", [
   withWhat("start", {
     operationId: v.pipe(v.string(), v.check(isUuid)),
     goal: REQUESTED_GOAL,
+    assignments: v.optional(listOf(ASSIGNMENT)),
+    hasMore: flag,
     accept: v.optional(listOf(v.picklist(RISKS))),
     rateBytesPerSecond: v.optional(natural),
     maxMovesPerBroker: v.optional(int32),

@@ -62,8 +62,10 @@ export interface OperationState {
   readonly toBrokerIds: readonly number[];
   /** A move with another risk does not start, also if a later plan has it. */
   readonly acceptedRisks: readonly string[];
-  /** The number of pages with the targets of `assignments`. */
+  /** The number of pages with the targets that the operator has listed. Without any, the controller plans the moves. */
   readonly targetPages: number;
+  /** Whether a further request has to complete that list. */
+  readonly awaitsTargets: boolean;
   readonly principal: string;
   readonly startedMs: number;
   /** -1 until the end. */

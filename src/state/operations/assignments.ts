@@ -1,39 +1,54 @@
-/** The goal of an operation as a list of assignments: its validation, its records and its moves. */
+/** The moves of an operation as a list of assignments: its validation, its records and its moves. */
 
+import { present } from "../../base/assert.ts";
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
+import { SeededSet } from "../../base/seeded-keys.ts";
 import type { Steps } from "../../base/steps.ts";
+import type { Uuid } from "../../base/uuid.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { MAX_RECORDS_PER_USER_OP } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
-import type { Target } from "../model/operation-state.ts";
+import type { OperationState, Target } from "../model/operation-state.ts";
 import { partitionRangeText, quotedTopicName } from "../model/topic-name.ts";
 import { configuredMinIsr } from "../partitions/min-isr.ts";
 import { isSameList } from "../partitions/partition-change.ts";
 import { MAX_REPLICATION_FACTOR } from "../partitions/placement.ts";
 import { assignmentRefusal } from "../partitions/replica-assignment.ts";
-import type { Move, Risk } from "../planning/plan.ts";
+import { Column } from "../planning/column.ts";
+import type { Move, Plan, Risk } from "../planning/plan.ts";
 import { finalReplicas } from "../planning/rack-spread.ts";
 import { RiskCheck } from "../planning/risks.ts";
 import { partitionKey, without } from "./move-steps.ts";
 import type { Assignment } from "./operation.ts";
 
 const TARGETS_PER_PAGE = 128;
+/** The executor keeps the moves of a list in memory. */
+export const MAX_LISTED_MOVES = 200_000;
+/** Leaves room for pages that are not full, and for repeated requests. */
+const MAX_PAGES = 2000;
 
 /**
- * Validates assignments, and resolves their topics. Error codes: INVALID_REQUEST, UNKNOWN_TOPIC_OR_PARTITION,
- * INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR.
+ * Validates assignments, and resolves their topics. If they are the plan of another goal, they can be none, and topics that were deleted
+ * since are skipped. Error codes: INVALID_REQUEST, UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR.
  */
 export function* checkingAssignments(
   assignments: readonly Assignment[],
   view: MetadataView,
+  { isPlan, storedPages }: { readonly isPlan: boolean; readonly storedPages: number },
 ): Steps<Target[] | Refusal> {
-  if (assignments.length === 0 || assignments.length > MAX_RECORDS_PER_USER_OP) {
-    const message = `One operation can list 1 to ${MAX_RECORDS_PER_USER_OP} partitions, not ${assignments.length}.`;
+  if (storedPages + assignments.length / TARGETS_PER_PAGE >= MAX_PAGES) {
+    const message = `One operation can list about ${MAX_LISTED_MOVES} partitions, in fewer than ${MAX_PAGES} requests.`;
+    return new Refusal(ErrorCode.INVALID_REQUEST, message);
+  }
+  if ((assignments.length === 0 && !isPlan) || assignments.length > MAX_RECORDS_PER_USER_OP) {
+    const message = `One request can list 1 to ${MAX_RECORDS_PER_USER_OP} partitions, not ${assignments.length}.`;
     return new Refusal(ErrorCode.INVALID_REQUEST, message);
   }
   const targets = new Map<string, Target>();
   for (const assignment of assignments) {
+    yield;
+    if (isPlan && view.topicByName(assignment.topic) === null) continue;
     const target = targetOf(assignment, view);
     const name = `Partition ${assignment.partitionIndex} of topic ${quotedTopicName(assignment.topic)}`;
     if (target instanceof Refusal)
@@ -41,7 +56,6 @@ export function* checkingAssignments(
     if (targets.has(partitionKey(target)))
       return new Refusal(ErrorCode.INVALID_REQUEST, `${name} is listed twice.`);
     targets.set(partitionKey(target), target);
-    yield;
   }
   return [...targets.values()];
 }
@@ -87,27 +101,69 @@ function targetOf(
   return { topicId, partitionIndex, replicas };
 }
 
-/** One record for each page. A page beyond the targets is deleted. */
-export function targetRecords(
-  all: readonly Target[],
-  pages = Math.ceil(all.length / TARGETS_PER_PAGE),
-): NewRecord[] {
-  return Array.from({ length: pages }, (_, page) => {
-    const targets = all.slice(page * TARGETS_PER_PAGE, (page + 1) * TARGETS_PER_PAGE);
-    return { type: "operationTargets", version: 0, data: { page, targets } };
+/** An empty list has a page too, because an operation without pages plans by itself. */
+export function pageCount(targets: readonly Target[]): number {
+  return Math.max(Math.ceil(targets.length / TARGETS_PER_PAGE), 1);
+}
+
+/** One record for each of the pages from `first` to before `end`. A page beyond the targets is deleted. */
+export function targetRecords(all: readonly Target[], first: number, end: number): NewRecord[] {
+  return Array.from({ length: end - first }, (_, index) => {
+    const targets = all.slice(index * TARGETS_PER_PAGE, (index + 1) * TARGETS_PER_PAGE);
+    return { type: "operationTargets", version: 0, data: { page: first + index, targets } };
   });
 }
 
-/** The moves to those stored targets that are not reached yet. */
-export function* findingAssignedMoves(view: MetadataView, pages: number): Steps<Move[]> {
-  const moves: Move[] = [];
-  for (let page = 0; page < pages; page++) {
+/** The moves to those stored targets that are not reached yet. If a partition is in several parts of the list, the first one counts. */
+export function* findingAssignedMoves(
+  view: MetadataView,
+  { kind, targetPages }: OperationState,
+): Steps<Pick<Plan, "moveCount" | "moveAt">> {
+  const moves = new MoveList();
+  const keepsFactors = kind !== "assignments" && kind !== "replication-factor";
+  const topicNumbers = new Map<Uuid, number>();
+  const seen = new SeededSet<number>();
+  for (let page = 0; page < targetPages; page++) {
     for (const { topicId, partitionIndex, replicas: to } of view.operationTargets(page)) {
-      const partition = view.partition(topicId, partitionIndex);
-      const from = partition === null ? to : finalReplicas(partition);
-      if (!isSameList(from, to)) moves.push({ topicId, partitionIndex, from, to });
       yield;
+      const topicNumber = topicNumbers.get(topicId) ?? topicNumbers.size;
+      const key = partitionIndex * MAX_PAGES * TARGETS_PER_PAGE + topicNumber;
+      const partition = seen.has(key) ? null : view.partition(topicId, partitionIndex);
+      topicNumbers.set(topicId, topicNumber);
+      seen.add(key);
+      const from = partition === null ? to : finalReplicas(partition);
+      // Otherwise a rebalance would undo a factor that another client has set since the plan.
+      if (keepsFactors && from.length !== to.length) continue;
+      if (!isSameList(from, to)) moves.add({ topicId, partitionIndex, from, to });
     }
   }
   return moves;
+}
+
+/** Takes a fifth of the memory of an array of moves. */
+class MoveList {
+  readonly #topicIds: Uuid[] = [];
+  readonly #starts = new Column(Uint32Array);
+  /** For each move: the position of its topic, its partition, the length of `from`, and the brokers of `from` and `to`. */
+  readonly #values = new Column(Uint32Array);
+
+  get moveCount(): number {
+    return this.#starts.length;
+  }
+
+  add({ topicId, partitionIndex, from, to }: Move): void {
+    if (this.#topicIds.at(-1) !== topicId) this.#topicIds.push(topicId);
+    this.#starts.push(this.#values.length);
+    for (const value of [this.#topicIds.length - 1, partitionIndex, from.length, ...from, ...to])
+      this.#values.push(value);
+  }
+
+  readonly moveAt = (index: number): Move => {
+    const end = index + 1 < this.moveCount ? this.#starts.get(index + 1) : this.#values.length;
+    const values: number[] = [];
+    for (let at = this.#starts.get(index); at < end; at++) values.push(this.#values.get(at));
+    const [topic = -1, partitionIndex = 0, length = 0, ...ids] = values;
+    const topicId = present(this.#topicIds[topic], "the index is within the list");
+    return { topicId, partitionIndex, from: ids.slice(0, length), to: ids.slice(length) };
+  };
 }

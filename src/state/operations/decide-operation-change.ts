@@ -11,9 +11,14 @@ import { checkGoal } from "../planning/check-goal.ts";
 import { GoalRules } from "../planning/goal-rules.ts";
 import { RISKS, type RiskName, type Scope } from "../planning/plan.ts";
 import { riskRefusal } from "../planning/risks.ts";
-import { checkingAssignments, findingTargetRisks, targetRecords } from "./assignments.ts";
+import {
+  checkingAssignments,
+  findingTargetRisks,
+  pageCount,
+  targetRecords,
+} from "./assignments.ts";
 import { MAX_ACTIVE_MOVES, without } from "./move-steps.ts";
-import { APACHE_ADVICE, type OperationGoal } from "./operation.ts";
+import { APACHE_ADVICE, type Assignment, type OperationGoal } from "./operation.ts";
 import { type OperationStatus, statusOf } from "./operation-status.ts";
 
 export const DEFAULT_RATE_BYTES_PER_SECOND = 50 * 2 ** 20;
@@ -24,6 +29,10 @@ interface Start {
   /** Chosen by the caller, so that a repeated request starts nothing. */
   readonly operationId: Uuid;
   readonly goal: OperationGoal;
+  /** The only moves with which the operation may reach its goal. Without them the controller plans. */
+  readonly assignments?: readonly Assignment[] | undefined;
+  /** Whether a further request with the same id continues the list of assignments. No move starts before the last one. */
+  readonly hasMore?: boolean | undefined;
   readonly accept?: readonly RiskName[] | undefined;
   /** For each broker and direction; 0 for no throttle. */
   readonly rateBytesPerSecond?: number | undefined;
@@ -107,24 +116,39 @@ function* decideStart(
 ): Steps<Decision<OperationStatus | Refusal>> {
   const { goal, operationId } = start;
   const last = view.operation();
+  if (last?.operationId === operationId && last.awaitsTargets && isInProgress(last))
+    return yield* decideTargets(start, last, 0, view, context);
   if (last?.operationId === operationId) return responseOnly(statusOf(last, view, context.timeMs));
   if (last !== null && isInProgress(last)) {
     const message = `Another operation (${last.kind}) is ${last.state}. Wait for its end, or cancel it with \`quorate reassignment cancel\`.`;
     return responseOnly(new Refusal(ErrorCode.REASSIGNMENT_IN_PROGRESS, message));
   }
-  const targets =
-    goal.kind === "assignments" ? yield* checkingAssignments(goal.partitions, view) : [];
-  if (targets instanceof Refusal) return responseOnly(targets);
-  const risks =
-    goal.kind === "assignments"
-      ? yield* findingTargetRisks(targets, view)
-      : yield* checkGoal(view, goal);
+  const risks = goal.kind === "assignments" ? [] : yield* checkGoal(view, goal);
   if (risks instanceof Refusal) return responseOnly(risks);
   const refusal = riskRefusal(risks, start.accept ?? [], context.mayDescribe);
   if (refusal !== null) return responseOnly(refusal);
-  const pages = targetRecords(targets);
-  const operation = { ...newOperation(start, view, context), targetPages: pages.length };
-  const response = statusOf(operation, view, context.timeMs);
+  return yield* decideTargets(start, newOperation(start, view, context), 0, view, context);
+}
+
+/** Stores the operation, and appends the assignments of the request to its list. The pages of a replaced list end at `oldPages`. */
+function* decideTargets(
+  { goal, assignments, hasMore = false, accept = [] }: Start,
+  before: OperationState,
+  oldPages: number,
+  view: MetadataView,
+  { mayDescribe, timeMs }: OperationContext,
+): Steps<Decision<OperationStatus | Refusal>> {
+  const isPlan = goal.kind !== "assignments";
+  const list = isPlan ? assignments : goal.partitions;
+  const storedPages = before.targetPages;
+  const targets = yield* checkingAssignments(list ?? [], view, { isPlan, storedPages });
+  if (targets instanceof Refusal) return responseOnly(targets);
+  const refusal = riskRefusal(yield* findingTargetRisks(targets, view), accept, mayDescribe);
+  if (refusal !== null) return responseOnly(refusal);
+  const targetPages = storedPages + (list === undefined ? 0 : pageCount(targets));
+  const operation = { ...before, ...NOT_BLOCKED, targetPages, awaitsTargets: hasMore };
+  const pages = targetRecords(targets, storedPages, Math.max(targetPages, oldPages));
+  const response = statusOf(operation, view, timeMs);
   return { records: [...pages, operationRecord(operation)], atomic: true, response };
 }
 
@@ -132,7 +156,7 @@ function newOperation(
   { operationId, goal, accept = [], rateBytesPerSecond, maxMovesPerBroker }: Start,
   view: MetadataView,
   { principal, timeMs, epoch }: OperationContext,
-): Omit<OperationState, "targetPages"> {
+): OperationState {
   const brokerIds = goal.kind === "decommission" ? ascending(goal.brokerIds) : [];
   const destinations = goal.kind === "assignments" ? [] : new GoalRules(view, goal).destinations;
   const scope: Scope = goal.kind === "assignments" ? {} : goal;
@@ -144,6 +168,8 @@ function newOperation(
     brokerIds,
     topicId: hasFactor ? goal.topicId : ZERO_UUID,
     replicationFactor: hasFactor ? goal.replicationFactor : 0,
+    targetPages: 0,
+    awaitsTargets: false,
     topics: scope.topics ?? [],
     excludeTopics: scope.excludeTopics ?? [],
     toBrokerIds: ascending(scope.toBrokerIds ?? []),

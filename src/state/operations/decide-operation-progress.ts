@@ -157,5 +157,5 @@ function end({ view, next }: Progress, timeMs: number): NewRecord[] {
   next.state = next.state === "cancelling" ? "cancelled" : "completed";
   next.endedMs = timeMs;
   next.leavingBrokerIds = next.leavingBrokerIds.filter((id) => view.broker(id) !== null);
-  return targetRecords([], next.targetPages);
+  return targetRecords([], 0, next.targetPages);
 }

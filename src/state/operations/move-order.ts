@@ -24,15 +24,15 @@ export function dangerOf(
  */
 export function acceptedSteps(
   view: MetadataView,
-  { acceptedRisks, kind }: OperationState,
+  { acceptedRisks, kind, targetPages }: OperationState,
 ): (move: Move) => ReturnType<typeof nextStep> {
   const check = new RiskCheck(view);
   return (move) => {
     const step = nextStep(view, move);
     if (step.kind !== "ready") return step;
     const risks = check.risksOf(move);
-    // The next plan of a rebalance avoids the risk.
-    if (kind === "rebalance" && risks.length > 0) return { kind: "obsolete" };
+    // The next plan of a rebalance avoids the risk, unless its moves are listed.
+    if (kind === "rebalance" && targetPages === 0 && risks.length > 0) return { kind: "obsolete" };
     const risk = risks.find((one) => !acceptedRisks.includes(one));
     return risk === undefined ? step : { kind: "blocked", reason: unacceptedReason(risk) };
   };

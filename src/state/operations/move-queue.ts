@@ -1,6 +1,5 @@
 /** The planned moves of an operation that have not started. They exist only in the memory of the active controller. */
 
-import { present } from "../../base/assert.ts";
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
@@ -32,7 +31,14 @@ const SKIPPED_PER_STEP = 8;
 const BELOW_MIN_ISR =
   "The partition is below min.insync.replicas. The rebalance waits until its replicas are in sync.";
 
-type PlannedMoves = Pick<Plan, "moveCount" | "moveAt" | "blocked" | "blockedCount">;
+const INCOMPLETE_LIST =
+  "The operation waits for the rest of its list of moves. If its command has ended, run `quorate reassignment cancel`, and repeat the command.";
+const REPEAT = "Repeat the command of the decommission.";
+const RESTART = "Run `quorate reassignment cancel`, and repeat the command of the operation.";
+
+interface PlannedMoves extends Pick<Plan, "moveCount" | "moveAt" | "blockedCount"> {
+  readonly blocked: readonly (Omit<Blocker, "reason"> & { readonly message: string })[];
+}
 
 /** The result of a search for moves that can start. */
 export class Selection {
@@ -176,22 +182,35 @@ export class MoveQueue {
 
 function* planning(view: MetadataView, operation: OperationState): Steps<PlannedMoves | Refusal> {
   const { kind, brokerIds, topicId, replicationFactor, destinationIds } = operation;
-  if (kind === "assignments")
-    return listed(yield* findingAssignedMoves(view, operation.targetPages));
-  if (kind === "replication-factor" && view.topicById(topicId) === null) return listed([]);
+  if (operation.awaitsTargets) return new Refusal(ErrorCode.INVALID_REQUEST, INCOMPLETE_LIST);
+  const { moveCount, moveAt } = yield* findingAssignedMoves(view, operation);
+  const isListed = operation.targetPages > 0;
+  const isDeleted = kind === "replication-factor" && view.topicById(topicId) === null;
+  // Only a rebalance may end short of its goal. A decommission that ended would call its brokers empty.
+  if (moveCount > 0 || kind === "assignments" || (isListed && kind === "rebalance") || isDeleted)
+    return { moveCount, moveAt, blocked: [], blockedCount: 0 };
   const { topics, excludeTopics, toBrokerIds, acceptedRisks } = operation;
   const goal = { kind, brokerIds, topicId, replicationFactor, topics, excludeTopics, toBrokerIds };
   const plan = yield* planMoves(view, goal, { destinationIds });
   if (plan instanceof Refusal || plan.copies === 0) return plan;
+  if (isListed) return heldBack(plan, kind === "decommission" ? REPEAT : RESTART);
   // The other risks hold back only the moves that have them.
   const mixed = plan.risks.find(({ risk }) => risk === "mixed-racks");
   if (mixed === undefined || acceptedRisks.includes(mixed.risk)) return plan;
   return new Refusal(ErrorCode.POLICY_VIOLATION, unacceptedReason(mixed.risk, mixed.message));
 }
 
-function listed(moves: readonly Move[]): PlannedMoves {
-  const moveAt = (index: number) => present(moves[index], "the index is within the plan");
-  return { moveCount: moves.length, moveAt, blocked: [], blockedCount: 0 };
+/** No disk was checked for these moves, so they count as blocked. */
+function heldBack(plan: Plan, remedy: string): PlannedMoves {
+  const message = `The partition has to move, but the checked plan lacks it. ${remedy}`;
+  const first = Array.from(
+    { length: Math.min(plan.moveCount, MAX_LISTED_BLOCKERS) },
+    (_, index) => {
+      return { ...plan.moveAt(index), message };
+    },
+  );
+  const blockedCount = plan.moveCount + plan.blockedCount;
+  return { moveCount: 0, moveAt: plan.moveAt, blocked: [...first, ...plan.blocked], blockedCount };
 }
 
 function* countingCopies(

@@ -26,7 +26,7 @@ export function planWarnings(view: MetadataView, layout: Layout, findings: Findi
   const totals = layout.destinations.map((broker) => layout.replicas.after.of(broker));
   const least = totals.reduce((a, b) => Math.min(a, b), Infinity);
   return [
-    "The plan balances counts. It does not know the sizes of partitions or the free space of brokers.",
+    "The plan balances counts, because the controller does not know the sizes of partitions or the free space of brokers.",
     unavailable.length > 0 &&
       `No replica moves ${isRebalance ? "to or from" : "to"} ${brokers(unavailable)} (not running, cordoned, in maintenance, decommissioned or with a failed log directory).`,
     awaited.length > 0 &&

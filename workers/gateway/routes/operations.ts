@@ -5,9 +5,10 @@ import type { RequestedChange } from "../../../src/controller/api/operations.ts"
 import { MAX_ACTIVE_MOVES } from "../../../src/state/operations/move-steps.ts";
 import { APACHE_ADVICE } from "../../../src/state/operations/operation.ts";
 import { RISKS } from "../../../src/state/planning/plan.ts";
+import { badRequest } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
-import { brokerIds, goalOf, topicNames } from "../routing/goals.ts";
+import { assignmentOf, brokerIds, goalOf, topicNames } from "../routing/goals.ts";
 import { boolean, fields, int32, integer, listOf, oneOf, text, uuid } from "../routing/input.ts";
 import { operationJson } from "../routing/operation-presentation.ts";
 import { consistencyQuery } from "../routing/parameters.ts";
@@ -111,6 +112,17 @@ const start = route({
           MAX_ASSIGNMENTS,
         ),
         withoutDuplicatePartitions(),
+        v.description(
+          "The new replicas of partitions. With another goal than assignments, the operation makes these moves instead of planning, and reports any further copy that the goal needs as blocked.",
+        ),
+      ),
+    ),
+    has_more_assignments: v.optional(
+      v.pipe(
+        boolean,
+        v.description(
+          "Whether a further request with the same operation_id continues the assignments, up to 200,000 in all. No move starts before the last request.",
+        ),
       ),
     ),
     rate_bytes_per_second: v.optional(rate),
@@ -124,7 +136,7 @@ const start = route({
       v.pipe(
         uuid,
         v.description(
-          "A Kafka UUID. If the latest operation has this id, the request only describes it. Default: a random UUID.",
+          "A Kafka UUID. If the latest operation has this id, the request only describes it, or continues its assignments. Default: a random UUID.",
         ),
       ),
     ),
@@ -145,10 +157,14 @@ const start = route({
   },
   async handle(call) {
     const { body } = call;
+    if (body.has_more_assignments && body.assignments === undefined)
+      throw badRequest("has_more_assignments requires assignments.");
     const operation = await change(call, {
       what: "start",
       operationId: body.operation_id ?? newUuid(),
       goal: goalOf(body),
+      assignments: body.goal === "assignments" ? undefined : body.assignments?.map(assignmentOf),
+      hasMore: body.has_more_assignments,
       accept: body.accept,
       rateBytesPerSecond: body.rate_bytes_per_second,
       maxMovesPerBroker: body.max_moves_per_broker,

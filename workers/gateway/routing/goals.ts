@@ -17,16 +17,19 @@ interface GoalFields<Kind> {
   readonly to_broker_ids?: readonly number[] | undefined;
   readonly topic_name?: string | undefined;
   readonly replication_factor?: number | undefined;
-  readonly assignments?:
-    | readonly { topic_name: string; partition_id: number; replicas: number[] }[]
-    | undefined;
+  readonly assignments?: readonly AssignmentFields[] | undefined;
+}
+
+interface AssignmentFields {
+  readonly topic_name: string;
+  readonly partition_id: number;
+  readonly replicas: number[];
 }
 
 const GOAL_OF_FIELD = [
   ["broker_ids", "decommission"],
   ["topic_name", "replication-factor"],
   ["replication_factor", "replication-factor"],
-  ["assignments", "assignments"],
 ] as const;
 
 const GOALS_OF_SCOPE = [
@@ -51,13 +54,7 @@ export const brokerIds = v.pipe(
 export function goalOf(given: GoalFields<PlanGoal["kind"]>): PlanGoal;
 export function goalOf(given: GoalFields<RequestedGoal["kind"]>): RequestedGoal;
 export function goalOf(given: GoalFields<RequestedGoal["kind"]>): RequestedGoal {
-  const {
-    goal: kind,
-    broker_ids = [],
-    topic_name = "",
-    replication_factor = 0,
-    assignments = [],
-  } = given;
+  const { goal: kind, broker_ids = [], topic_name = "", replication_factor = 0 } = given;
   for (const [field, goal] of GOAL_OF_FIELD) {
     const isGiven = given[field] !== undefined;
     if (goal === kind && !isGiven) throw badRequest(`The goal ${kind} requires ${field}.`);
@@ -77,15 +74,12 @@ export function goalOf(given: GoalFields<RequestedGoal["kind"]>): RequestedGoal 
     case "replication-factor":
       return { kind, topic: topic_name, replicationFactor: replication_factor, toBrokerIds };
     case "assignments":
-      return {
-        kind,
-        partitions: assignments.map(
-          ({ topic_name: topic, partition_id: partitionIndex, replicas }) => ({
-            topic,
-            partitionIndex,
-            replicas,
-          }),
-        ),
-      };
+      if (given.assignments === undefined)
+        throw badRequest(`The goal ${kind} requires assignments.`);
+      return { kind, partitions: given.assignments.map(assignmentOf) };
   }
+}
+
+export function assignmentOf({ topic_name, partition_id, replicas }: AssignmentFields) {
+  return { topic: topic_name, partitionIndex: partition_id, replicas };
 }

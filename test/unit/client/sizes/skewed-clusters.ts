@@ -67,7 +67,8 @@ export function withReplicas(problem: SizeProblem, planned: readonly (readonly n
 /** Ascending. */
 export function brokerBytes({ brokerIds, partitions }: SizeProblem): number[] {
   const bytes = new Map(brokerIds.map((id) => [id, 0]));
-  for (const one of partitions) for (const id of one.replicas) bytes.set(id, bytes.get(id)! + one.bytes);
+  for (const one of partitions)
+    for (const id of one.replicas) bytes.set(id, bytes.get(id)! + one.bytes);
   return [...bytes.values()].sort((a, b) => a - b);
 }
 
