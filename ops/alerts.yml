@@ -67,7 +67,7 @@ groups:
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "An operation that moves replicas makes no progress. quorate reassignment list names the reason."
+          summary: "An operation that moves replicas is blocked. quorate reassignment list names the reason."
       - alert: OperationPaused
         expr: max without (controller_id) (quorate_operation_paused) == 1
         for: 1h

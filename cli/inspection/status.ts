@@ -8,10 +8,10 @@ import type {
   QuorumReplica,
 } from "../../client/generated/types.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
+import { brokerStateWithDisks } from "../../client/sentences/disks.ts";
 import { faultSentence, faultsOfMetrics } from "../../client/sentences/faults.ts";
 import { copyText } from "../../client/sentences/follower.ts";
 import { withholdSentences } from "../../client/sentences/withheld-votes.ts";
-import { brokerState } from "../../client/sentences/words.ts";
 import { printable, tableLines } from "../../host/output/table.ts";
 import { type Moment, resolveMoment, timeText } from "../command/moment.ts";
 import { listOutput, type Output } from "../command/output.ts";
@@ -218,7 +218,7 @@ export function brokerTable(brokers: readonly KafkaBroker[]): Output {
     brokers,
     {
       BROKER: (broker) => broker.broker_id,
-      STATE: brokerState,
+      STATE: brokerStateWithDisks,
       ADDRESS: ({ host, port }) => (host === null ? "-" : `${host}:${port}`),
       RACK: (broker) => broker.rack ?? "-",
       EPOCH: (broker) => broker.broker_epoch,

@@ -2,7 +2,7 @@
 
 import type { Command } from "commander";
 import type { KafkaPartition, QuorateClient } from "../../client/quorate-client.ts";
-import { brokerDiskSentences } from "../../client/sentences/disks.ts";
+import { brokerDiskSentences, brokerStateWithDisks } from "../../client/sentences/disks.ts";
 import { brokerState, counted, duration } from "../../client/sentences/words.ts";
 import { integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
@@ -36,12 +36,13 @@ export function addBrokerCommands(program: Command): void {
 }
 
 async function listBrokers(client: QuorateClient): Promise<Output> {
-  const table = brokerTable(await client.brokers.list().all());
+  const brokers = await client.brokers.list().all();
   const { value: operation } = await client.operations.current();
   const notes = (operation?.leaving_broker_ids ?? []).map(
     (id) => `Broker ${id} gets no new replicas, because of its decommission.`,
   );
-  return { ...table, notes };
+  notes.push(...brokers.flatMap((broker) => brokerDiskSentences(broker, undefined)));
+  return { ...brokerTable(brokers), notes };
 }
 
 async function describeBroker(client: QuorateClient, id: number): Promise<Output> {
@@ -50,7 +51,7 @@ async function describeBroker(client: QuorateClient, id: number): Promise<Output
   const { brokers: counts } = (await client.brokers.countReplicas({ brokerId: id })).value;
   const lines = [
     `Broker          ${id}`,
-    `State           ${brokerState(value)}`,
+    `State           ${brokerStateWithDisks(value)}`,
     ...(maintenance ? [`Maintenance     ${maintenance.state}, for ${maintenance.holder}`] : []),
     `Last heartbeat  ${ageMs === null ? "no session" : `${duration(ageMs)} ago`}`,
     `Epoch           ${value.broker_epoch}`,

@@ -19,6 +19,7 @@ import {
   usageError,
 } from "../command/exit-status.ts";
 import { changeOutput, listOutput, note, type Output } from "../command/output.ts";
+import { drainingReason, recoveringReason } from "./maintenance-waits.ts";
 
 /** The brokers must not stop now, or `--timeout` has passed. */
 const NOT_YET_STATUS = 2;
@@ -149,12 +150,7 @@ async function enableMaintenance(
   async function awaitDrained(): Promise<Attempt> {
     const { maintenance } = (await client.brokers.get(id)).value;
     const state = maintenance?.holder === holder ? maintenance.state : null;
-    if (state === "draining")
-      return said(
-        NOT_YET_STATUS,
-        `Broker ${id} is reserved, but not all brokers know the new leaders yet.`,
-        fields,
-      );
+    if (state === "draining") return said(NOT_YET_STATUS, await drainingReason(client, id), fields);
     if (state !== "drained")
       throw new CommandError(
         `Another client has disabled the maintenance of broker ${id}. Do not stop it.`,
@@ -194,10 +190,15 @@ async function disableMaintenance(
     return maintenance.state === "recovering" ? said(0, pending, fields) : ended;
   }
   async function awaitEnd(): Promise<Attempt> {
-    const { maintenance } = (await client.brokers.get(id)).value;
+    const { value: broker } = await client.brokers.get(id);
+    const { maintenance } = broker;
     if (maintenance === undefined) return ended;
     if (maintenance.holder !== holder) return passedOn(maintenance.holder);
-    return said(NOT_YET_STATUS, pending, fields);
+    if (maintenance.state === "recovering")
+      return said(NOT_YET_STATUS, await recoveringReason(client, broker), fields);
+    if (maintenance.state === "returning")
+      return said(NOT_YET_STATUS, `The leaderships of broker ${id} are returning.`, fields);
+    return said(NOT_YET_STATUS, `${holder} has reserved broker ${id} again.`, fields);
   }
   return runAttempts(options, options.wait ? [release, awaitEnd] : [release]);
 }
@@ -261,20 +262,13 @@ async function check(
     return { value, lines, notes, status: value.is_ok ? 0 : NOT_YET_STATUS };
   const remedy = value.broker_ids.length > 1 ? "Stop fewer brokers at a time, add" : "Add";
   notes.push(
-    `Waiting does not help ${counted(value.unavoidable_partitions, "partition")} with too few other replicas. ${remedy} replicas with \`quorate topic alter --replication-factor\`, or accept the effect with --allow-unavoidable.`,
+    `Waiting does not help ${counted(value.unavoidable_partitions, "partition")} with too few other replicas. ${remedy} replicas with \`quorate topic alter <topic> --replication-factor <n> --execute\`, or accept the effect with --allow-unavoidable.`,
   );
   return { value, lines, notes, status: UNAVOIDABLE_STATUS };
 }
 
 const UNKNOWN_DEFAULT =
-  "Topics without min.insync.replicas were checked against 1. If the files of the brokers have another value, set it with `quorate config set --broker-defaults`.";
-
-const ABSENCES = {
-  maintenance: "is in maintenance",
-  fenced: "is fenced",
-  stopping: "is stopping",
-  silent: "has missed its heartbeats",
-};
+  "Topics without min.insync.replicas were checked against 1. If the files of the brokers have another value, set it with `quorate config set min.insync.replicas=<n> --broker-defaults`.";
 
 function verdictOf(result: KafkaStopCheck): string {
   const { offline_partitions: offline, under_min_isr_partitions: under } = result;
@@ -282,11 +276,7 @@ function verdictOf(result: KafkaStopCheck): string {
   if (offline + under === 0) return `${subject} can stop.`;
   const effects = `${counted(offline, "partition")} would go offline, and ${under} below min ISR`;
   if (result.is_ok) return `${subject} can stop, although ${effects}.`;
-  const absences = result.absent_brokers.map(
-    ({ broker_id: id, reason, holder }) =>
-      ` Broker ${id} ${ABSENCES[reason]}${reason === "maintenance" ? ` for ${holder}` : ""}.`,
-  );
-  return `${subject} must not stop: ${effects}.${absences.join("")}`;
+  return [`${subject} must not stop: ${effects}.`, ...result.reasons].join(" ");
 }
 
 function riskLines(result: KafkaStopCheck): string[] {

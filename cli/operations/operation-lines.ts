@@ -3,6 +3,7 @@
 import type { KafkaOperation, KafkaReassignmentPlan } from "../../client/quorate-client.ts";
 import {
   hasEnded,
+  operationPace,
   operationProgress,
   operationTitle,
   rateText,
@@ -34,9 +35,10 @@ export function planLines(plan: KafkaReassignmentPlan): string[] {
 
 export function operationLines(operation: KafkaOperation): string[] {
   const { state, leaving_broker_ids: leavingIds } = operation;
+  const pace = operationPace(operation);
   return [
     `Operation  ${operationTitle(operation)}`,
-    `State      ${state}${operation.is_stalled ? ", stalled" : ""}`,
+    `State      ${state}${pace === null ? "" : `, ${pace}`}`,
     `Started    ${new Date(operation.started_timestamp_ms).toISOString()} by ${operation.principal}`,
     `Progress   ${operationProgress(operation)}`,
     ...(hasEnded(operation) ? [] : [`Rate       ${rateText(operation.rate_bytes_per_second)}`]),
@@ -48,8 +50,10 @@ export function operationLines(operation: KafkaOperation): string[] {
 /** What keeps an operation from finishing. */
 export function obstacleLines(operation: KafkaOperation): string[] {
   const stalled = operation.moves.filter(({ stall_reason }) => stall_reason !== null);
+  const slow = operation.moves.filter(({ slow_reason }) => slow_reason !== null);
   const lines = [
     ...stalled.map((move) => `Stalled${placeOf(move)}: ${move.stall_reason}`),
+    ...slow.map((move) => `Slow${placeOf(move)}: ${move.slow_reason}`),
     ...blockerLines(operation),
   ];
   if (operation.state !== "paused") return lines;

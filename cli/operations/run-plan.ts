@@ -32,7 +32,10 @@ export async function runPlan(
   if (save !== undefined) savePlan(plan, save);
   if (execute) return startOperation(client, goal, options);
   const { value: current } = await client.operations.current();
-  if (current !== null && !hasEnded(current))
+  const isExtension = goal.goal === "decommission" && current?.goal === goal.goal;
+  if (isExtension && (current.state === "running" || current.state === "paused"))
+    note(`The plan includes the ${operationTitle(current)}, which --execute would extend.`);
+  else if (current !== null && !hasEnded(current))
     note(
       `Warning: the ${operationTitle(current)} has not ended, and a cluster runs one operation at a time.`,
     );

@@ -201,6 +201,7 @@ export interface LogRecordData {
   };
   readonly OPERATION_RECORD: {
     readonly operationId: string;
+    readonly requestId: string;
     readonly kind: string;
     readonly description: string;
     readonly brokerIds: readonly number[];

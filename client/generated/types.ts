@@ -723,6 +723,11 @@ export interface KafkaStopCheck {
     /** Null without DESCRIBE_CONFIGS on the topic. */
     readonly min_isr: number | null;
   }[];
+  /**
+   * Why the other replicas of the avoidable partitions do not count, such as a fenced broker
+   * or a failed log directory, with the remedies. At most 20.
+   */
+  readonly reasons: readonly string[];
   /** The other brokers that count as stopped. */
   readonly absent_brokers: readonly {
     /** The id of the broker. */
@@ -1217,7 +1222,7 @@ export interface KafkaOperation {
   readonly state: "running" | "paused" | "cancelling" | "completed" | "cancelled";
   /** Why the operation is paused; null unless it is. */
   readonly pause_reason: string | null;
-  /** Whether a move makes no progress, or all remaining ones are blocked. */
+  /** Whether a move has a stall_reason, or all remaining ones are blocked. */
   readonly is_stalled: boolean;
   /** The principal that has started the operation. */
   readonly principal: string;
@@ -1245,8 +1250,13 @@ export interface KafkaOperation {
     readonly to_replicas: readonly number[];
     /** The time since the move began. */
     readonly age_ms: number;
-    /** Why the move makes no progress; null while it does. */
+    /** The known obstacle of the move, with its remedy; null without one. */
     readonly stall_reason: string | null;
+    /**
+     * Advice for a move that is older than 10 minutes and has no stall_reason; null for any
+     * other.
+     */
+    readonly slow_reason: string | null;
   }[];
   /** The number of partitions that cannot move now. */
   readonly blocked_count: number;
@@ -2883,8 +2893,9 @@ export interface ElectLeadersRequest {
 /**
  * The request body of startOperation ("Start an operation"). The goal decommission takes
  * broker_ids, replication-factor takes topic_name and replication_factor, and assignments
- * takes assignments. Refused during another operation, and in a quorum with Apache
- * controllers.
+ * takes assignments. A decommission during another one adds its brokers to that operation,
+ * which keeps its id. Anything else is refused during an operation, and in a quorum with
+ * Apache controllers.
  */
 export interface StartOperationRequest {
   /** What the moves achieve. */

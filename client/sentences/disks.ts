@@ -1,7 +1,7 @@
 /** Failed and lost disks in words, for `quorate broker describe`, `why`, `doctor` and the console. */
 
 import type { KafkaBroker, KafkaPartition, KafkaReplicaCounts } from "../generated/types.ts";
-import { counted } from "./words.ts";
+import { brokerState, counted } from "./words.ts";
 
 type Problem = NonNullable<KafkaPartition["disk_problems"]>[number]["problem"];
 type Counts = KafkaReplicaCounts["brokers"][number];
@@ -19,6 +19,11 @@ const REMEDIES: Readonly<Record<Problem, string>> = {
     "Restart the broker with that directory. Otherwise the broker must assign each replica to another one, where it starts empty.",
   emptied: "An emptied replica is copied again from the leader of its partition.",
 };
+
+/** "active", or "active, with a failed disk". */
+export function brokerStateWithDisks(broker: KafkaBroker): string {
+  return `${brokerState(broker)}${broker.failed_log_dirs ? ", with a failed disk" : ""}`;
+}
 
 /** One sentence for each replica with a problem. */
 export function replicaDiskSentences({

@@ -24,6 +24,12 @@ export function operationProgress(operation: KafkaOperation): string {
   return `${grouped(finished)} of ${counted(finished + remaining, "move")} finished`;
 }
 
+/** "stalled" if a move has a known obstacle, otherwise "slow" if one is only old. */
+export function operationPace({ is_stalled, moves }: KafkaOperation): "stalled" | "slow" | null {
+  if (is_stalled) return "stalled";
+  return moves.some(({ slow_reason }) => slow_reason !== null) ? "slow" : null;
+}
+
 export function hasEnded({ state }: KafkaOperation): boolean {
   return state === "completed" || state === "cancelled";
 }

@@ -1,7 +1,8 @@
 /** The state of a broker, and what to do while there is none. */
 
 import type { KafkaBroker } from "../../client/quorate-client.ts";
-import { brokerState, duration } from "../../client/sentences/words.ts";
+import { brokerStateWithDisks } from "../../client/sentences/disks.ts";
+import { duration } from "../../client/sentences/words.ts";
 import { atOffset } from "../state/location.ts";
 import { clusterId } from "../state/session.ts";
 import { Command, quoted } from "./commands.tsx";
@@ -17,8 +18,7 @@ export function ageText(ageMs: number | null | undefined): string {
 }
 
 export function BrokerState({ broker }: { broker: KafkaBroker }) {
-  const state = brokerState(broker);
-  if (broker.failed_log_dirs) return <State tone="warning">{state}, with a failed disk</State>;
+  const state = brokerStateWithDisks(broker);
   return <State tone={state === "active" ? "info" : "warning"}>{state}</State>;
 }
 

@@ -3,6 +3,7 @@
 import type { KafkaOperation } from "../../client/quorate-client.ts";
 import {
   hasEnded,
+  operationPace,
   operationProgress,
   operationTitle,
   rateText,
@@ -78,7 +79,7 @@ function Progress({ operation }: { operation: KafkaOperation }) {
     finished_moves: finished,
     remaining_moves: remaining,
   } = operation;
-  const stateText = isStalled && state === "running" ? "stalled" : state;
+  const stateText = (state === "running" && operationPace(operation)) || state;
   return (
     <div class="progress">
       <p>
@@ -126,8 +127,8 @@ function Moves({ moves }: Pick<KafkaOperation, "moves">) {
         ["Age", (move) => duration(move.age_ms)],
         [
           "Progress",
-          ({ stall_reason: reason }) =>
-            reason === null ? "copying" : <State tone="warning">{reason}</State>,
+          ({ stall_reason: reason, slow_reason: advice }) =>
+            reason === null ? (advice ?? "copying") : <State tone="warning">{reason}</State>,
         ],
       ]}
     />

@@ -118,6 +118,7 @@ function operationFacts(status: OperationStatus | null): OperationFacts | null {
     isPaused: status.state === "paused",
     isStalled: isStalled(status),
     activeMoves: status.moves.length,
+    slowMoves: status.moves.filter(({ slowReason }) => slowReason !== null).length,
     remainingMoves: status.remainingMoves ?? 0,
   };
 }

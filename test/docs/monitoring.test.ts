@@ -49,8 +49,7 @@ function expectResults(
   expect(status, `${error ?? ""}${stdout}${stderr}`).toBe(0);
 }
 
-async function healthy(): Promise<LiveGateway> {
-  const gateway = LiveGateway.formatted();
+async function healthy(gateway = LiveGateway.formatted()): Promise<LiveGateway> {
   await gateway.join(11);
   // The followers learn that the broker is unfenced.
   gateway.cluster.run(1000);
@@ -92,13 +91,15 @@ test("a certificate fires its alert in the last week before it expires", async (
   });
 });
 
-test("an operation fires an alert once the destination of a move is gone", async () => {
-  const gateway = await healthy();
+test("an operation fires an alert once the destination of a move is gone, and none for a slow copy", async () => {
+  const properties = { "broker.session.timeout.ms": "6000000" };
+  const gateway = await healthy(LiveGateway.formatted(7, { controllers: [1], properties }));
   await gateway.ask("POST", "/topics", { topic_name: "t" });
   await gateway.join(12);
   await gateway.ask("DELETE", "/brokers/11");
-  gateway.cluster.run(1000);
+  gateway.cluster.run(610_000);
   const copying = await seriesOf("copying", gateway);
+  expect(copying.find(({ series }) => series.includes("slow_moves"))?.values).toBe("1+0x20");
   await gateway.ask("POST", "/brokers/12:unregister");
   expectResults([...copying, ...(await seriesOf("stalled", gateway))], {
     'max by (alertname, instance) (ALERTS{alertstate="firing",alertname=~"Operation.*"})': [

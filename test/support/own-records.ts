@@ -24,6 +24,7 @@ export const OWN_RECORDS_OF_EACH_TYPE: readonly ExtensionRecord[] = [
     version: 0,
     data: {
       operationId: "OperationAAAAAAAAAAAAA",
+      requestId: "ExtensionAAAAAAAAAAAAA",
       kind: "decommission",
       description: "the decommission of broker 3",
       brokerIds: [3],

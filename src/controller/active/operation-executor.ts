@@ -4,6 +4,7 @@
  */
 
 import type { Steps } from "../../base/steps.ts";
+import type { Uuid } from "../../base/uuid.ts";
 import { WorkCost } from "../../base/work-budget.ts";
 import { withCause } from "../../protocol/batch-cause.ts";
 import { isInProgress, type OperationState } from "../../state/model/operation-state.ts";
@@ -20,7 +21,8 @@ const MIN_REST_MS = 100;
 const REST_MS_PER_UNIT = 0.032;
 
 const RESTORED = "The metadata was restored. Check the brokers before you resume the operation.";
-const MIXED = "The quorum has had an Apache controller since the operation last ran.";
+const MIXED =
+  "The quorum has had an Apache controller since the operation last ran. It can resume only when all voters are Quorate controllers.";
 
 export class OperationExecutor {
   readonly #parts: PipelineParts;
@@ -29,6 +31,8 @@ export class OperationExecutor {
   /** Whether this controller has taken over the log of an Apache controller since it last registered. */
   readonly #followsApache: boolean;
   #queue: MoveQueue | null = null;
+  /** Of the goal for which the queue has planned. */
+  #requestId: Uuid | null = null;
   #isInProgress: boolean;
   #isInRound = false;
   /** A later OperationRecord is the request of an operator. */
@@ -80,11 +84,15 @@ export class OperationExecutor {
     const operation = view.operation();
     // A departing broker gets no replica. It may stay after all, without a change of the metadata.
     this.#seenChanges = this.#scope.sessions.departures.hasWork ? null : metadata.log.changes;
-    if (operation?.state !== "running" || this.#pauseReason(operation) !== null) {
+    // An extension first reverts the moves to its brokers, so that the plan of the next round includes these partitions.
+    const isExtended = this.#queue !== null && operation?.requestId !== this.#requestId;
+    if (isExtended) this.#seenChanges = null;
+    if (isExtended || operation?.state !== "running" || this.#pauseReason(operation) !== null) {
       this.#queue = null;
       return this.#enqueue(this.#deciding(null, 0), false);
     }
     this.#queue ??= new MoveQueue();
+    this.#requestId = operation.requestId;
     const steps = this.#queue.selecting(view, operation);
     let units = 0;
     while (view.offset >= metadata.log.oldestOffset) {
@@ -108,7 +116,8 @@ export class OperationExecutor {
         timeMs: this.#scope.clock.timeMs(scheduler.nowMs),
         epoch: this.#epoch,
         pauseReason: this.#pauseReason(operation),
-        selection,
+        // The search for an earlier goal must not complete an extended one.
+        selection: operation.requestId === this.#requestId ? selection : null,
       });
       this.#scope.pipeline.append(withCause(decision, decision.cause));
       const { startedIndexes, isRunning } = decision.response;

@@ -61,6 +61,7 @@ export interface OperationFacts {
   readonly isPaused: boolean;
   readonly isStalled: boolean;
   readonly activeMoves: number;
+  readonly slowMoves: number;
   readonly remainingMoves: number;
 }
 

@@ -12,7 +12,7 @@ import {
 import { APACHE_ADVICE } from "../../state/operations/operation.ts";
 import type { OperationStatus } from "../../state/operations/operation-status.ts";
 import { REQUESTED_CHANGE, type RequestedChange } from "../api/operations.ts";
-import { visibleOperation, withTopicId } from "../reads/read-operations.ts";
+import { resolvedGoal, visibleOperation } from "../reads/read-operations.ts";
 import { alterCluster } from "../reads/read-permissions.ts";
 import { changeCall, withReply } from "./gateway-change.ts";
 
@@ -63,7 +63,7 @@ function* deciding(
   context: OperationContext,
 ): Steps<Decision<OperationStatus | Refusal>> {
   if (change.what !== "start") return yield* decideOperationChange(change, view, context);
-  const goal = change.goal.kind === "assignments" ? change.goal : withTopicId(view, change.goal);
+  const goal = change.goal.kind === "assignments" ? change.goal : resolvedGoal(view, change.goal);
   if (goal instanceof Refusal) return responseOnly(goal);
   const decision = yield* decideOperationChange({ ...change, goal }, view, context);
   return change.validateOnly === true ? responseOnly(decision.response) : decision;

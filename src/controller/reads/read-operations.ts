@@ -6,6 +6,8 @@ import { mapSteps, type Steps } from "../../base/steps.ts";
 import type { InputOf } from "../../limits/call-input.ts";
 import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
+import { isExtendable } from "../../state/model/operation-state.ts";
+import { without } from "../../state/operations/move-steps.ts";
 import {
   describeOperation,
   type OperationStatus,
@@ -58,8 +60,11 @@ export const operationReads = {
   }),
 };
 
-/** Refuses an unknown topic. */
-export function withTopicId(view: MetadataView, goal: PlanGoal): Goal | Refusal {
+/** Refuses an unknown topic. A decommission includes the brokers of the one that it would extend. */
+export function resolvedGoal(view: MetadataView, goal: PlanGoal): Goal | Refusal {
+  const last = view.operation();
+  if (goal.kind === "decommission" && goal.brokerIds.length > 0 && isExtendable(last))
+    return { ...goal, brokerIds: [...last.brokerIds, ...without(goal.brokerIds, last.brokerIds)] };
   if (goal.kind !== "replication-factor") return goal;
   const { kind, topic, replicationFactor } = goal;
   const topicId = view.topicByName(topic)?.topicId;
@@ -73,7 +78,7 @@ function* readPlan(
   { caller, plans, nowMs }: ReadContext,
 ): Steps<PlanResult> {
   const { page } = read;
-  const goal = withTopicId(view, read.goal);
+  const goal = resolvedGoal(view, read.goal);
   const plan =
     goal instanceof Refusal
       ? goal

@@ -131,7 +131,12 @@ export const surveyReads = {
           partition,
         });
       });
-      return { counts: check.counts, risks: [...avoidable, ...unavoidable], next };
+      return {
+        counts: check.counts,
+        risks: [...avoidable, ...unavoidable],
+        reasons: [...check.reasons],
+        next,
+      };
     },
   }),
 };

@@ -5,6 +5,7 @@ import { array, bool, float64, int32, schema, string, uuid } from "../schema/sch
 /** Replaces the state of the operation that moves replicas. An extension record; `OperationState` explains its fields. */
 export const operationRecord = schema("OperationRecord", "0", "0+", {
   operationId: uuid("0+"),
+  requestId: uuid("0+"),
   kind: string("0+"),
   description: string("0+"),
   brokerIds: array("0+", "int32"),

@@ -104,11 +104,15 @@ function* checking(
   }
   const { counts } = check;
   if (isOkToStop(counts, allowsUnavoidable)) return null;
-  const effects = `Stopping broker ${brokerId} would take partitions offline (${counts.offline}) or below min ISR (${counts["under-min-isr"]}). \`quorate broker ok-to-stop ${brokerId}\` names them.`;
-  if (counts.unavoidable === 0 || allowsUnavoidable)
-    return new Refusal(ErrorCode.OPERATION_NOT_ATTEMPTED, effects);
-  const remedy = `Waiting does not help ${counts.unavoidable} of them. Add replicas, or set allow_unavoidable.`;
-  return new Refusal(ErrorCode.OPERATION_NOT_ATTEMPTED, `${effects} ${remedy}`);
+  const sentences = [
+    `Stopping broker ${brokerId} would take partitions offline (${counts.offline}) or below min ISR (${counts["under-min-isr"]}). \`quorate broker ok-to-stop ${brokerId}\` names them.`,
+    ...check.reasons,
+  ];
+  if (counts.unavoidable > 0 && !allowsUnavoidable)
+    sentences.push(
+      `Waiting does not help ${counts.unavoidable} of them. Add replicas, or set allow_unavoidable.`,
+    );
+  return new Refusal(ErrorCode.OPERATION_NOT_ATTEMPTED, sentences.join(" "));
 }
 
 function withMaintenance(

@@ -11,6 +11,7 @@ import {
 } from "../model/metadata-view.ts";
 import { isActive, isDirectoryOnline } from "../partitions/leader-election.ts";
 import { MinIsr } from "../partitions/min-isr.ts";
+import { offlineReason, reservationOf } from "../partitions/obstacles.ts";
 import { completeReassignment } from "../partitions/partition-change.ts";
 
 /** A broker whose replicas do not count, although ISRs may still list it. */
@@ -51,7 +52,12 @@ export function absentBrokers(
   });
 }
 
+/** The sentences that one stop check gives as reasons. */
+export const MAX_STOP_REASONS = 20;
+
 export class StopCheck {
+  /** Why the other replicas of the partitions with an avoidable risk do not count, with the remedies. */
+  readonly reasons = new Set<string>();
   readonly counts: RiskCounts = { offline: 0, "under-min-isr": 0, unavoidable: 0 };
   readonly #view: MetadataView;
   readonly #minIsr: MinIsr;
@@ -78,7 +84,27 @@ export class StopCheck {
     if (risk === null) return null;
     this.counts[risk.effect] += 1;
     if (risk.isUnavoidable) this.counts.unavoidable += 1;
+    else this.#addReasons(at.partition, risk);
     return risk;
+  }
+
+  #addReasons(partition: PartitionState, { remainingIsr }: StopRisk): void {
+    for (const id of partition.replicas) {
+      if (this.reasons.size >= MAX_STOP_REASONS) return;
+      if (this.#stopping.has(id) || remainingIsr.includes(id)) continue;
+      const offline = offlineReason(this.#view, partition, id);
+      const reservation = reservationOf(this.#view, id);
+      if (reservation !== null) this.reasons.add(reservation);
+      if (offline !== null) this.reasons.add(offline);
+      else if (reservation === null) this.reasons.add(this.#runningReason(partition, id));
+    }
+  }
+
+  #runningReason({ isr }: PartitionState, brokerId: number): string {
+    if (this.#absent.has(brokerId)) return `Broker ${brokerId} has missed its heartbeats.`;
+    return isr.includes(brokerId)
+      ? `A reassignment is about to remove a replica from broker ${brokerId}.`
+      : `Broker ${brokerId} is catching up.`;
   }
 
   /** The partition after its new replicas have caught up; null if it has none that can. */
@@ -112,7 +138,13 @@ export class StopCheck {
     if (leader === NO_LEADER) return false;
     if (isr.some((id) => this.#stopping.has(id))) return true;
     // Producers of a partition below its minimum wait for the replicas that are catching up.
-    const isCatchingUp = replicas.some((id) => this.#stopping.has(id) && isActive(this.#view, id));
+    // One in a failed directory is not: it needs the restart.
+    const isCatchingUp = replicas.some(
+      (id) =>
+        this.#stopping.has(id) &&
+        isActive(this.#view, id) &&
+        isDirectoryOnline(this.#view, at.partition, id),
+    );
     return isCatchingUp && isr.length < this.#minIsr.of(at);
   }
 }

@@ -48,6 +48,8 @@ export interface Blocker extends OfPartition {
 
 export interface OperationState {
   readonly operationId: Uuid;
+  /** Of the request that has set the goal. It differs from `operationId` after the extension of a decommission. */
+  readonly requestId: Uuid;
   readonly kind: "decommission" | "rebalance" | "replication-factor" | "assignments";
   /** For the history, for example "the decommission of broker 3". */
   readonly description: string;
@@ -86,6 +88,12 @@ export interface OperationState {
 
 export function isInProgress({ state }: OperationState): boolean {
   return state !== "completed" && state !== "cancelled";
+}
+
+/** Whether a further decommission would extend this operation. */
+export function isExtendable(operation: OperationState | null): operation is OperationState {
+  if (operation?.kind !== "decommission") return false;
+  return operation.state === "running" || operation.state === "paused";
 }
 
 export function operationRecord(data: OperationState): NewRecord {

@@ -6,7 +6,13 @@ import type { Steps } from "../../base/steps.ts";
 import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
 import { clipMessage, type Decision, responseOnly } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
-import { isInProgress, type OperationState, operationRecord } from "../model/operation-state.ts";
+import {
+  isExtendable,
+  isInProgress,
+  type OperationState,
+  operationRecord,
+} from "../model/operation-state.ts";
+import { brokersText } from "../partitions/obstacles.ts";
 import { checkGoal, destinationsOf } from "../planning/check-goal.ts";
 import { checkingAssignments, targetRecords } from "./assignments.ts";
 import { MAX_ACTIVE_MOVES, without } from "./move-steps.ts";
@@ -20,6 +26,7 @@ interface Start {
   readonly what: "start";
   /** Chosen by the caller, so that a repeated request starts nothing. */
   readonly operationId: Uuid;
+  /** A decommission during another one replaces its goal, and must include its brokers. */
   readonly goal: OperationGoal;
   /** For each broker and direction; 0 for no throttle. */
   readonly rateBytesPerSecond?: number | undefined;
@@ -100,20 +107,47 @@ function* decideStart(
 ): Steps<Decision<OperationStatus | Refusal>> {
   const { goal, operationId } = start;
   const last = view.operation();
-  if (last?.operationId === operationId) return responseOnly(statusOf(last, view, context.timeMs));
-  if (last !== null && isInProgress(last)) {
-    const message = `Another operation (${last.kind}) is ${last.state}. Wait for its end, or cancel it with \`quorate reassignment cancel\`.`;
-    return responseOnly(new Refusal(ErrorCode.REASSIGNMENT_IN_PROGRESS, message));
-  }
+  if (last?.operationId === operationId || last?.requestId === operationId)
+    return responseOnly(statusOf(last, view, context.timeMs));
+  const extended = goal.kind === "decommission" && isExtendable(last) ? last : null;
+  if (extended === null && last !== null && isInProgress(last)) return responseOnly(busy(last));
   const checked =
     goal.kind === "assignments"
       ? yield* checkingAssignments(goal.partitions, view)
       : yield* checkGoal(view, goal);
   if (checked instanceof Refusal) return responseOnly(checked);
   const pages = targetRecords(checked ?? []);
-  const operation = { ...newOperation(start, view, context), targetPages: pages.length };
+  const operation = {
+    ...newOperation(start, view, context),
+    ...(extended && inherited(extended, start)),
+    targetPages: pages.length,
+  };
   const response = statusOf(operation, view, context.timeMs);
   return { records: [...pages, operationRecord(operation)], atomic: true, response };
+}
+
+function busy({ kind, state, description }: OperationState): Refusal {
+  // The description of a change of the factor has the topic, which the caller may not be allowed to see.
+  const name = kind === "replication-factor" ? "a change of a replication factor" : description;
+  const cancel = "or cancel it with `quorate reassignment cancel`.";
+  const remedy =
+    state === "paused"
+      ? `Continue it with \`quorate reassignment resume\`, ${cancel}`
+      : `Wait for its end with \`quorate reassignment list --wait\`${state === "running" ? `, ${cancel}` : "."}`;
+  const message = `Another operation is ${state}: ${name}. ${remedy}`;
+  return new Refusal(ErrorCode.REASSIGNMENT_IN_PROGRESS, message);
+}
+
+/** What a decommission keeps when a further request extends it. The goal and the destinations are those of the new request. */
+function inherited(last: OperationState, start: Start): Partial<OperationState> {
+  const { operationId, startedMs, state, pauseReason, epoch } = last;
+  const { finishedMoves, moves, throttledTopics, throttledBrokers } = last;
+  return {
+    ...{ operationId, startedMs, state, pauseReason, epoch },
+    ...{ finishedMoves, moves, throttledTopics, throttledBrokers },
+    rateBytesPerSecond: start.rateBytesPerSecond ?? last.rateBytesPerSecond,
+    maxMovesPerBroker: start.maxMovesPerBroker ?? last.maxMovesPerBroker,
+  };
 }
 
 function newOperation(
@@ -126,6 +160,7 @@ function newOperation(
   const hasFactor = goal.kind === "replication-factor";
   return {
     operationId,
+    requestId: operationId,
     kind: goal.kind,
     description: clipMessage(descriptionOf(goal, view)),
     brokerIds,
@@ -152,10 +187,8 @@ function newOperation(
 
 function descriptionOf(goal: OperationGoal, view: MetadataView): string {
   switch (goal.kind) {
-    case "decommission": {
-      const ids = ascending(goal.brokerIds);
-      return `the decommission of ${ids.length === 1 ? "broker" : "brokers"} ${ids.join(", ")}`;
-    }
+    case "decommission":
+      return `the decommission of ${brokersText(ascending(goal.brokerIds))}`;
     case "rebalance":
       return "the rebalance";
     case "replication-factor":
@@ -179,7 +212,7 @@ function changed(
   if (change.what === "rate")
     return { ...operation, rateBytesPerSecond: change.rateBytesPerSecond };
   if (isCancelled) {
-    const message = `Cannot ${change.what} the operation: it is being cancelled. Start a new one after its end.`;
+    const message = `Cannot ${change.what} the operation: it is being cancelled. Wait for its end with \`quorate reassignment list --wait\`, and start a new one.`;
     return new Refusal(ErrorCode.INVALID_REQUEST, message);
   }
   switch (change.what) {

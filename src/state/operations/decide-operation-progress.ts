@@ -4,7 +4,12 @@ import type { Steps } from "../../base/steps.ts";
 import { encodeRecord, type NewRecord } from "../../protocol/metadata-record.ts";
 import type { Decision } from "../model/decision.ts";
 import { type MetadataView, NO_LEADER, type PartitionState } from "../model/metadata-view.ts";
-import { type ActiveMove, type OperationState, operationRecord } from "../model/operation-state.ts";
+import {
+  type ActiveMove,
+  type Blocker,
+  type OperationState,
+  operationRecord,
+} from "../model/operation-state.ts";
 import {
   isSameList,
   type PartitionTarget,
@@ -13,6 +18,7 @@ import {
 import { reassignmentTo } from "../partitions/partition-reassignment.ts";
 import { defaultDirectory } from "../partitions/replica-assignment.ts";
 import { TopicRuleCache } from "../partitions/topic-rules.ts";
+import { finalReplicas } from "../planning/rack-spread.ts";
 import { targetRecords } from "./assignments.ts";
 import type { Selection } from "./move-queue.ts";
 import { CopySlots, nextStep, partitionKey, progressOf } from "./move-steps.ts";
@@ -77,10 +83,12 @@ export function* decideOperationProgress(
   return { records, atomic: true, response, cause: operationCause(operation) };
 }
 
-function pause({ next }: Progress, reason: string): void {
+function pause({ next }: Progress, reason: string, blockers: readonly Blocker[] = []): void {
   if (next.state !== "running") return;
   next.state = "paused";
   next.pauseReason = reason;
+  next.blockers = blockers;
+  next.blockedCount = blockers.length;
 }
 
 /** Keeps a move that is still copying, and ends any other. */
@@ -90,19 +98,31 @@ function follow(progress: Progress, move: ActiveMove): void {
   const partition = view.partition(topicId, partitionIndex);
   if (partition === null) return;
   const state = progressOf(move, partition);
-  if (state === "overridden") pause(progress, OVERRIDDEN);
-  else if (state === "finished") {
+  if (state === "overridden") {
+    // Only a blocker can name the topic, because readers without the permission must not see it.
+    const reason = `Another client has changed the target ${move.to.join()} to ${finalReplicas(partition).join()}.`;
+    pause(progress, OVERRIDDEN, [{ topicId, partitionIndex, reason }]);
+  } else if (state === "finished") {
     if (!move.isLastStep) return;
     next.finishedMoves += 1;
     if (next.state === "running" && partition.leader !== NO_LEADER)
       change(progress, partition, { topicId, partitionIndex }, "preferred");
-  } else if (next.state === "cancelling" && canRevert(partition)) {
+  } else if (isUnwanted(next, partition) && canRevert(partition)) {
     const original = { replicas: move.from, addingReplicas: [], removingReplicas: [] };
     change(progress, partition, { topicId, partitionIndex, ...original }, "online");
   } else {
     moves.push(move);
     slots.add(partition);
   }
+}
+
+/** The extension of a decommission can include the destination of a move. */
+function isUnwanted(
+  { state, brokerIds }: OperationState,
+  { addingReplicas }: PartitionState,
+): boolean {
+  if (state === "running") return addingReplicas.some((id) => brokerIds.includes(id));
+  return state === "cancelling";
 }
 
 /**

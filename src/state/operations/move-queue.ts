@@ -4,15 +4,16 @@ import { present } from "../../base/assert.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import { ZERO_UUID } from "../../base/uuid.ts";
-import type { MetadataView } from "../model/metadata-view.ts";
+import { type MetadataView, NO_LEADER } from "../model/metadata-view.ts";
 import type { Blocker, OperationState } from "../model/operation-state.ts";
 import { configuredMinIsr } from "../partitions/min-isr.ts";
+import { lagReasons, leaderlessReason } from "../partitions/obstacles.ts";
 import type { Move, Plan } from "../planning/plan.ts";
 import { planMoves } from "../planning/plan-moves.ts";
 import { findingAssignedMoves } from "./assignments.ts";
 import {
   CopySlots,
-  FOREIGN_REASSIGNMENT,
+  foreignReason,
   nextStep,
   partitionKey,
   progressOf,
@@ -27,8 +28,7 @@ const MAX_REBALANCE_PLANS = 3;
 const FINISHED_PER_STEP = 1024;
 const SKIPPED_PER_STEP = 8;
 
-const BELOW_MIN_ISR =
-  "The partition is below min.insync.replicas. The rebalance waits until its replicas are in sync.";
+const BELOW_MIN_ISR = "The rebalance waits, because the partition is below min.insync.replicas.";
 
 type PlannedMoves = Pick<Plan, "moveCount" | "moveAt" | "blocked" | "blockedCount">;
 
@@ -182,7 +182,12 @@ function* blockingOnMinIsr(view: MetadataView, selection: Selection): Steps<void
     if (!("partition" in at)) continue;
     const { isr, replicas, addingReplicas } = at.partition;
     if (isr.length >= replicas.length - addingReplicas.length) continue;
-    if (isr.length < configuredMinIsr(view, at.topicId)) selection.block(at, BELOW_MIN_ISR);
+    if (isr.length >= configuredMinIsr(view, at.topicId)) continue;
+    const reasons =
+      at.partition.leader === NO_LEADER
+        ? leaderlessReason(view, at.partition)
+        : lagReasons(view, at.partition, without(replicas, isr));
+    selection.block(at, `${BELOW_MIN_ISR} ${reasons}`);
   }
 }
 
@@ -195,6 +200,6 @@ function* blockingOnRemovals(
   for (const at of view.searchMarked("reassigning")) {
     yield;
     if ("partition" in at && at.partition.removingReplicas.some((id) => brokerIds.includes(id)))
-      selection.block(at, FOREIGN_REASSIGNMENT);
+      selection.block(at, foreignReason(view, at.partition));
   }
 }

@@ -1,26 +1,29 @@
 /** Divides a planned move into steps that add at most one replica, and decides whether the next step can start. */
 
 import {
-  isInMaintenance,
   type MetadataView,
   NO_LEADER,
   type PartitionPosition,
   type PartitionState,
 } from "../model/metadata-view.ts";
 import type { ActiveMove } from "../model/operation-state.ts";
-import { isActive, isDirectoryOnline } from "../partitions/leader-election.ts";
 import { configuredMinIsr } from "../partitions/min-isr.ts";
+import {
+  destinationObstacle,
+  lagReasons,
+  leaderlessReason,
+  offlineReason,
+  reservationOf,
+} from "../partitions/obstacles.ts";
 import { isSameList } from "../partitions/partition-change.ts";
 import { isReassigning } from "../partitions/partition-reassignment.ts";
-import { hasUncordonedDirs } from "../partitions/placement.ts";
-import { LEADERLESS, type Move } from "../planning/plan.ts";
+import type { Move } from "../planning/plan.ts";
 import { finalReplicas } from "../planning/rack-spread.ts";
 
 /** The limit for the whole cluster. Each OperationRecord lists all active moves. */
 export const MAX_ACTIVE_MOVES = 50;
 
-export const FOREIGN_REASSIGNMENT =
-  "Another client is reassigning the partition. Wait for that reassignment, or cancel it.";
+const CANCEL = "cancel the operation with `quorate reassignment cancel`";
 
 export interface ReadyStep {
   readonly kind: "ready";
@@ -39,9 +42,10 @@ type NextStep =
 export function nextStep(view: MetadataView, move: Move): NextStep {
   const partition = view.partition(move.topicId, move.partitionIndex);
   if (partition === null) return { kind: "obsolete" };
-  if (isReassigning(partition)) return { kind: "blocked", reason: FOREIGN_REASSIGNMENT };
+  if (isReassigning(partition)) return { kind: "blocked", reason: foreignReason(view, partition) };
   if (!isOnTheWay(partition.replicas, move)) return { kind: "obsolete" };
-  if (partition.leader === NO_LEADER) return { kind: "blocked", reason: LEADERLESS };
+  if (partition.leader === NO_LEADER)
+    return { kind: "blocked", reason: leaderlessReason(view, partition) };
   const [destination] = without(move.to, partition.replicas);
   const reason =
     destination === undefined
@@ -89,36 +93,37 @@ function reductionProblem(
 ): string | null {
   if (to.length === partition.replicas.length) return null;
   for (const id of to) {
-    const isOnline = isActive(view, id) && isDirectoryOnline(view, partition, id);
-    if (!isOnline || !partition.isr.includes(id))
-      return `The replica on broker ${id} must be in sync before another one is removed.`;
-    if (isInMaintenance(view.broker(id)))
-      return `Broker ${id} must leave maintenance before another replica is removed.`;
+    if (!partition.isr.includes(id) || offlineReason(view, partition, id) !== null)
+      return `The replica on broker ${id} must be in sync before another one is removed. ${lagReasons(view, partition, [id])}`;
+    const reservation = reservationOf(view, id);
+    if (reservation !== null)
+      return `No replica is removed while a remaining one may stop. ${reservation}`;
   }
   const minIsr = configuredMinIsr(view, topicId);
   if (to.length >= minIsr) return null;
-  return `The partition would have fewer replicas than min.insync.replicas=${minIsr}. Lower that config, or cancel the operation.`;
-}
-
-/** Why a broker cannot copy a replica; null if it is active. */
-export function absenceReason(view: MetadataView, brokerId: number): string | null {
-  if (isActive(view, brokerId)) return null;
-  const broker = view.broker(brokerId);
-  const state = broker === null ? "not registered" : broker.fenced ? "fenced" : "shutting down";
-  return `Broker ${brokerId} is ${state}. Start it again, or cancel the operation.`;
+  return `The partition would have fewer replicas than min.insync.replicas=${minIsr}. Lower that config to ${to.length}, or ${CANCEL}.`;
 }
 
 function destinationProblem(view: MetadataView, brokerId: number): string | null {
-  const broker = view.broker(brokerId);
-  if (broker === null || !isActive(view, brokerId)) return absenceReason(view, brokerId);
-  if (broker.failedLogDirs.length > 0)
-    return `Broker ${brokerId} has a failed log directory. Repair and restart it, or cancel the operation.`;
-  if (isInMaintenance(broker))
-    return `Broker ${brokerId} gets no replicas until its maintenance ends.`;
-  if (view.leavingBrokerIds().includes(brokerId))
-    return `Broker ${brokerId} is decommissioned. Recommission it, or cancel the operation.`;
-  if (hasUncordonedDirs(broker)) return null;
-  return `All log directories of broker ${brokerId} are cordoned. Uncordon one, or cancel the operation.`;
+  const obstacle = destinationObstacle(view, brokerId);
+  return obstacle && `${obstacle} ${withoutDestination(view, brokerId)}`;
+}
+
+/** The way out if a destination will not take its replicas. */
+export function withoutDestination(view: MetadataView, brokerId: number): string {
+  if (view.operation()?.kind !== "decommission") return `Otherwise ${CANCEL}.`;
+  return `If the broker is to leave too, run \`quorate broker decommission ${brokerId} --execute\`. Otherwise ${CANCEL}.`;
+}
+
+/** For a partition with a reassignment that the operation has not started. */
+export function foreignReason(view: MetadataView, partition: PartitionState): string {
+  // Without a leader the reassignment neither ends nor can be cancelled.
+  if (partition.leader === NO_LEADER) return leaderlessReason(view, partition);
+  const target = finalReplicas(partition);
+  const { addingReplicas, removingReplicas, isr } = partition;
+  const awaited = addingReplicas.length < removingReplicas.length ? target : addingReplicas;
+  const reasons = lagReasons(view, partition, without(awaited, isr));
+  return `Another client is reassigning the partition to ${target.join()}. ${reasons && `${reasons} `}Wait for the end, or run \`quorate reassignment cancel <topic> <partition>\`.`;
 }
 
 /** `overridden`: a client has cancelled or replaced the reassignment. */

@@ -3,20 +3,25 @@
 import type { MetadataView, PartitionState } from "../model/metadata-view.ts";
 import { NO_LEADER } from "../model/metadata-view.ts";
 import type { ActiveMove, OperationState } from "../model/operation-state.ts";
-import { isDirectoryOnline } from "../partitions/leader-election.ts";
 import { configuredMinIsr } from "../partitions/min-isr.ts";
-import { LEADERLESS } from "../planning/plan.ts";
+import { leaderlessReason, offlineReason } from "../partitions/obstacles.ts";
 import { canRevert } from "./decide-operation-progress.ts";
-import { absenceReason, progressOf } from "./move-steps.ts";
+import { progressOf, withoutDestination } from "./move-steps.ts";
 
-/** The controller sees no offsets of replicas, so only its age tells that a copy between healthy brokers may be stuck. */
+/** The controller sees no offsets of replicas, so it cannot tell a large copy from one that never catches up. */
 const SLOW_MOVE_MINUTES = 10;
+
+/** A broker keeps an incomplete copy until it has learned of the cancellation, and with a full disk it does not get that far. */
+const FULL_DISK =
+  "If the copy has filled the disk, wait until the operation is cancelled, delete the folder <topic>-<partition> from the log directory of that broker, and then restart it.";
 
 export interface MoveStatus extends Pick<ActiveMove, "partitionIndex" | "from" | "to"> {
   readonly topic: string;
   readonly ageMs: number;
-  /** Why the move needs attention, without the name of the topic; null if it does not. */
+  /** The known obstacle of the move, without the name of the topic; null without one. */
   readonly stallReason: string | null;
+  /** Advice for an old move without a known obstacle; null for any other. */
+  readonly slowReason: string | null;
 }
 
 /** The topic and the index are null if the reason concerns the whole operation. */
@@ -98,26 +103,39 @@ function moveStatus(move: ActiveMove, view: MetadataView, timeMs: number): MoveS
   if (topic === undefined || partition === null) return null;
   const ageMs = Math.max(Math.round(timeMs - move.startedMs), 0);
   const isCopying = progressOf(move, partition) === "copying";
-  const stallReason = isCopying ? stallReasonOf(move, partition, view, ageMs) : null;
-  return { topic, partitionIndex, from, to, ageMs, stallReason };
+  const stallReason = isCopying ? stallReasonOf(move, partition, view) : null;
+  const isSlow = isCopying && stallReason === null && ageMs >= SLOW_MOVE_MINUTES * 60_000;
+  const slowReason = isSlow ? slowReasonOf(partition, view) : null;
+  return { topic, partitionIndex, from, to, ageMs, stallReason, slowReason };
 }
 
 function stallReasonOf(
   { topicId, from }: ActiveMove,
   partition: PartitionState,
   view: MetadataView,
-  ageMs: number,
 ): string | null {
   const [id = -1] = partition.addingReplicas;
-  if (partition.leader === NO_LEADER) return LEADERLESS;
-  const absence = absenceReason(view, id);
-  if (absence !== null) return absence;
-  if (!isDirectoryOnline(view, partition, id))
-    return `The new replica is in a failed log directory of broker ${id}. Repair and restart the broker, or cancel the operation.`;
+  if (partition.leader === NO_LEADER) return leaderlessReason(view, partition);
+  const offline = offlineReason(view, partition, id);
+  // This replica may have the only data, so the advice to delete it would lose messages.
   if (!canRevert(partition))
-    return `An unclean election has chosen the new replica on broker ${id}. The move ends when another replica is in sync.`;
-  if (from.length < configuredMinIsr(view, topicId))
-    return `Producers with acks=all are refused until broker ${id} has caught up, because the partition had fewer replicas than min.insync.replicas. Lower that config, or raise the rate.`;
-  if (ageMs < SLOW_MOVE_MINUTES * 60_000) return null;
-  return `Broker ${id} has not caught up within ${SLOW_MOVE_MINUTES} minutes. The partition is large, or producers write faster than it is copied. Raise the rate.`;
+    return (
+      offline ??
+      `An unclean election has chosen the new replica on broker ${id}. The move ends when the leader reports an ISR with that broker.`
+    );
+  if (offline !== null) return `${offline} ${withoutDestination(view, id)} ${FULL_DISK}`;
+  if (from.length >= configuredMinIsr(view, topicId)) return null;
+  return `Producers with acks=all are refused until broker ${id} has caught up, because the partition had fewer replicas than min.insync.replicas. Lower that config to ${from.length}, or raise the rate with \`quorate reassignment rate\`.`;
+}
+
+/** The leader counts what it sends to followers in sync against its throttle, although it does not delay them (KIP-73). */
+function slowReasonOf(
+  { leader, replicas, addingReplicas }: PartitionState,
+  view: MetadataView,
+): string {
+  const age = `Broker ${addingReplicas[0]} has been copying for more than ${SLOW_MOVE_MINUTES} minutes, which is normal for a large partition.`;
+  if (view.operation()?.rateBytesPerSecond === 0) return age;
+  const followers = replicas.length - 1;
+  const factor = followers > 1 ? `${followers} times ` : "";
+  return `${age} It catches up only if the rate exceeds ${factor}what producers write to the moving partitions of broker ${leader}. \`quorate reassignment rate\` changes the rate.`;
 }

@@ -1,6 +1,6 @@
 /**
  * Places replicas on brokers: spreads them over the racks, spreads the leaders over the brokers, and prefers unfenced
- * brokers. Keeps no state between calls.
+ * brokers that are not in maintenance. Keeps no state between calls.
  */
 
 import { AssertionError, present } from "../../base/assert.ts";
@@ -8,7 +8,7 @@ import { ErrorCode } from "../../base/error-code.ts";
 import type { Prng } from "../../base/prng.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { countSteps, type Steps } from "../../base/steps.ts";
-import type { BrokerState, MetadataView } from "../model/metadata-view.ts";
+import { type BrokerState, isInMaintenance, type MetadataView } from "../model/metadata-view.ts";
 
 interface PlacementRequest {
   readonly partitions: number;
@@ -108,9 +108,14 @@ export function hasUncordonedDirs(broker: BrokerState): boolean {
   return hasAny;
 }
 
-function idsOf(members: readonly BrokerState[], fenced: boolean): number[] {
+function kindOf(broker: BrokerState): keyof Rack {
+  if (broker.fenced) return "fenced";
+  return isInMaintenance(broker) ? "reserved" : "unfenced";
+}
+
+function idsOf(members: readonly BrokerState[], kind: keyof Rack): number[] {
   const ids: number[] = [];
-  for (const broker of members) if (broker.fenced === fenced) ids.push(broker.brokerId);
+  for (const broker of members) if (kindOf(broker) === kind) ids.push(broker.brokerId);
   return ids;
 }
 
@@ -152,12 +157,15 @@ class BrokerCycle {
 
 interface Rack {
   readonly unfenced: BrokerCycle;
+  /** Unfenced, but in maintenance. */
+  readonly reserved: BrokerCycle;
   readonly fenced: BrokerCycle;
 }
 
 class Racks {
   readonly #racks: Rack[];
   readonly #unfencedBrokers: number;
+  readonly #hasMaintenance: boolean;
   readonly #prng: Prng;
   #first: number;
   #sinceShuffle = 0;
@@ -174,11 +182,13 @@ class Racks {
     this.#racks = [...byName.keys()].sort().map((name) => {
       const members = byName.get(name) ?? [];
       return {
-        unfenced: new BrokerCycle(idsOf(members, false), prng),
-        fenced: new BrokerCycle(idsOf(members, true), prng),
+        unfenced: new BrokerCycle(idsOf(members, "unfenced"), prng),
+        reserved: new BrokerCycle(idsOf(members, "reserved"), prng),
+        fenced: new BrokerCycle(idsOf(members, "fenced"), prng),
       };
     });
     this.#unfencedBrokers = unfencedBrokers;
+    this.#hasMaintenance = brokers.some(isInMaintenance);
     this.#prng = prng;
     this.#first = prng.below(this.#racks.length);
   }
@@ -186,42 +196,53 @@ class Racks {
   /** Places one partition. Requires at least `replicationFactor` brokers, one of them unfenced. */
   place(replicationFactor: number): number[] {
     this.#shuffleAfterARound();
-    for (const { unfenced, fenced } of this.#racks) {
+    for (const { unfenced, reserved, fenced } of this.#racks) {
       unfenced.advance();
+      reserved.advance();
       fenced.advance();
     }
-    const { leader, rackOfLeader } = this.#placeLeader();
-    const replicas = [leader];
+    const first = this.#placeLeader("unfenced") ?? this.#placeLeader("reserved");
+    if (first === null) throw new AssertionError("Cannot place a leader: every broker is fenced");
+    const replicas = [first.leader];
     // The leader's rack has a replica already, so the first round skips it.
-    for (let step = 0, hasSkipped = false; replicas.length < replicationFactor; step++) {
-      const at = (this.#first + step) % this.#racks.length;
-      if (at === rackOfLeader && !hasSkipped) {
-        hasSkipped = true;
-        continue;
-      }
-      const { unfenced, fenced } = this.#rackAt(at);
-      const replica = unfenced.take() ?? fenced.take();
-      if (replica !== null) replicas.push(replica);
-    }
+    for (let skipped = first.rack; replicas.length < replicationFactor; skipped = -1)
+      this.#placeRound(replicas, replicationFactor, skipped);
     this.#first = (this.#first + 1) % this.#racks.length;
     return replicas;
   }
 
-  #placeLeader(): { leader: number; rackOfLeader: number } {
-    for (let step = 0; step < this.#racks.length; step++) {
-      const rackOfLeader = (this.#first + step) % this.#racks.length;
-      const leader = this.#rackAt(rackOfLeader).unfenced.take();
-      if (leader !== null) return { leader, rackOfLeader };
+  /** Adds at most one replica of each rack. During a maintenance, the racks without an available broker come last. */
+  #placeRound(replicas: number[], replicationFactor: number, skippedRack: number): void {
+    const last: number[] = [];
+    for (let step = 0; step < this.#racks.length && replicas.length < replicationFactor; step++) {
+      const at = (this.#first + step) % this.#racks.length;
+      if (at === skippedRack) continue;
+      const { unfenced, reserved, fenced } = this.#rackAt(at);
+      const available = unfenced.take();
+      const replica = available ?? reserved.take() ?? fenced.take();
+      if (replica === null) continue;
+      if (available === null && this.#hasMaintenance) last.push(replica);
+      else replicas.push(replica);
     }
-    throw new AssertionError("Cannot place a leader: every broker is fenced");
+    replicas.push(...last.slice(0, replicationFactor - replicas.length));
+  }
+
+  #placeLeader(kind: keyof Rack): { leader: number; rack: number } | null {
+    for (let step = 0; step < this.#racks.length; step++) {
+      const rack = (this.#first + step) % this.#racks.length;
+      const leader = this.#rackAt(rack)[kind].take();
+      if (leader !== null) return { leader, rack };
+    }
+    return null;
   }
 
   /** Without the shuffle each broker would always have the same followers. */
   #shuffleAfterARound(): void {
     if (this.#unfencedBrokers > 1 && this.#sinceShuffle === this.#unfencedBrokers) {
       this.#prng.shuffle(this.#racks);
-      for (const { unfenced, fenced } of this.#racks) {
+      for (const { unfenced, reserved, fenced } of this.#racks) {
         unfenced.shuffle();
+        reserved.shuffle();
         fenced.shuffle();
       }
       this.#sinceShuffle = 0;

@@ -6,6 +6,7 @@ import { SeededSet } from "../../base/seeded-keys.ts";
 import type { Steps } from "../../base/steps.ts";
 import { effectiveTopicConfig } from "../configs/effective-config.ts";
 import type { BrokerState, MetadataView } from "../model/metadata-view.ts";
+import { isExtendable } from "../model/operation-state.ts";
 import { MAX_REPLICATION_FACTOR } from "../partitions/placement.ts";
 import type { Goal, PlanOptions } from "./plan.ts";
 import { canReceiveReplicas, finalReplicas } from "./rack-spread.ts";
@@ -54,9 +55,11 @@ function* checkDecommission(
   if (leaving.size === 0) {
     return new Refusal(ErrorCode.INVALID_REQUEST, "Name at least one broker to decommission.");
   }
+  const last = view.operation();
+  const involved = isExtendable(last) ? [...last.brokerIds, ...last.destinationIds] : [];
   for (const brokerId of leaving) {
     // An unregistered broker disappears from the metadata when the operation has moved its last replica.
-    let isKnown = isRunning || view.broker(brokerId) !== null;
+    let isKnown = isRunning || view.broker(brokerId) !== null || involved.includes(brokerId);
     for (const { partition } of view.partitionsOfBroker(brokerId)) {
       isKnown = true;
       const replicas = finalReplicas(partition);

@@ -14,13 +14,12 @@ import {
   type PartitionState,
   type TopicState,
 } from "../model/metadata-view.ts";
+import { lagReasons, leaderlessReason } from "../partitions/obstacles.ts";
 import { Counts } from "./distribution.ts";
 import { Cost, type Effort } from "./effort.ts";
-import { type BlockedPartition, type Goal, LEADERLESS, MAX_LISTED_BLOCKED } from "./plan.ts";
+import { type BlockedPartition, type Goal, MAX_LISTED_BLOCKED } from "./plan.ts";
 import { finalReplicas, rackViolationTest } from "./rack-spread.ts";
 import { NO_BROKER, ReplicaTable, Role } from "./replica-table.ts";
-
-type Blocker = Pick<BlockedPartition, "reason" | "message">;
 
 /** Decoding a partition from its page, which the store counts only in part. */
 const DECODING_NS = 2000;
@@ -103,8 +102,8 @@ export class Layout {
 
     const size =
       this.#goal.kind === "replication-factor" ? this.#goal.replicationFactor : ids.length;
-    const blocker = blockerOf(partition, size);
-    if (blocker === null) {
+    const reason = blockerOf(partition, size);
+    if (reason === null) {
       this.table.addPartition(brokers, this.#rolesOf(partition, size), size);
       return;
     }
@@ -116,7 +115,8 @@ export class Layout {
     if (!this.#mustChange(ids, size)) return;
     this.blockedCount += 1;
     if (this.blocked.length < MAX_LISTED_BLOCKED) {
-      this.blocked.push({ topicId, topicName: name, partitionIndex, ...blocker });
+      const message = blockerMessage(this.#view, partition, size);
+      this.blocked.push({ topicId, topicName: name, partitionIndex, reason, message });
     }
   }
 
@@ -159,12 +159,15 @@ function countsAsInSync({ isr, addingReplicas }: PartitionState, brokerId: numbe
   return isr.includes(brokerId) || addingReplicas.includes(brokerId);
 }
 
-function blockerOf(partition: PartitionState, size: number): Blocker | null {
-  if (partition.leader === NO_LEADER) return { reason: "no-leader", message: LEADERLESS };
+function blockerOf(partition: PartitionState, size: number): BlockedPartition["reason"] | null {
+  if (partition.leader === NO_LEADER) return "no-leader";
   const ids = finalReplicas(partition);
   if (size >= ids.length) return null;
-  const lagging = ids.filter((id) => !countsAsInSync(partition, id));
-  if (ids.length - lagging.length >= size) return null;
-  const message = `The ${size} remaining replicas must be in sync, but those on brokers ${lagging.join(", ")} are not. Start these brokers, or wait until they catch up.`;
-  return { reason: "out-of-sync", message };
+  return ids.filter((id) => countsAsInSync(partition, id)).length < size ? "out-of-sync" : null;
+}
+
+function blockerMessage(view: MetadataView, partition: PartitionState, size: number): string {
+  if (partition.leader === NO_LEADER) return leaderlessReason(view, partition);
+  const lagging = finalReplicas(partition).filter((id) => !countsAsInSync(partition, id));
+  return `The ${size} remaining replicas must be in sync. ${lagReasons(view, partition, lagging)}`;
 }

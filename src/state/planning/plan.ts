@@ -78,7 +78,3 @@ export interface Plan {
   /** The memory that the moves occupy. */
   readonly memoryBytes: number;
 }
-
-/** Why the replicas of an offline partition cannot change, with the ways out. */
-export const LEADERLESS =
-  "The partition has no leader. Start a broker that has an in-sync replica. If none will return, run `quorate election unclean <topic> <partition>`, which can lose messages. If all replicas are gone, the messages are lost: add `--leader <id> --accept data-loss` to restart the partition empty, or delete the topic.";

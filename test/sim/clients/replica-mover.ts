@@ -72,7 +72,6 @@ export class ReplicaMover {
   }
 
   #checkBlocker(): void {
-    // At time 0 no move is named only because of its age.
     const status = describeOperation(this.#view(), 0);
     const { moves = [], blockers = [], pauseReason = null } = status ?? {};
     const isNamed = moves.length > 0 || blockers.length > 0 || pauseReason !== null;
@@ -88,6 +87,9 @@ export class ReplicaMover {
     const rateBytesPerSecond = pick(prng, [0, 1000, 2000, 3000]);
     if (operation !== null && isInProgress(operation) && prng.below(10) > 0) {
       if (operation.state === "paused") return { what: pick(prng, ["resume", "cancel"] as const) };
+      const goal = this.#drawGoal(view);
+      const isExtension = operation.kind === "decommission" && goal.kind === operation.kind;
+      if (isExtension) return { what: "start", operationId: randomUuid(prng), goal };
       if (prng.below(5) > 0) return { what: "rate", rateBytesPerSecond };
       return { what: pick(prng, ["pause", "cancel"] as const) };
     }

@@ -10,7 +10,7 @@ test("ok-to-stop names the partitions that need a broker, and refuses unknown br
   expect(await cluster.command("broker ok-to-stop 13")).toEqual([0, "Broker 13 can stop."]);
   const refusal = [
     2,
-    "Broker 11 must not stop: 0 partitions would go offline, and 1 below min ISR.",
+    "Broker 11 must not stop: 0 partitions would go offline, and 1 below min ISR. Broker 13 is catching up.",
     "",
     "TOPIC   PARTITION  REPLICAS  ISR    REMAINING  MIN ISR  EFFECT",
     "orders  1          12,11,13  12,11  12         2        under min ISR",
@@ -32,7 +32,7 @@ test("an unavoidable effect ends the wait, and accepting it does not accept a wo
     (await cluster.command("broker ok-to-stop --rack a --allow-unavoidable")).slice(0, 2),
   ).toEqual([
     2,
-    "Brokers 11, 12 must not stop: 1 partition would go offline, and 1 below min ISR.",
+    "Brokers 11, 12 must not stop: 1 partition would go offline, and 1 below min ISR. Broker 13 is catching up.",
   ]);
   await cluster.createTopic("single", 1, [13]);
   expect((await cluster.command("broker maintenance enable 13 --wait"))[0]).toBe(3);

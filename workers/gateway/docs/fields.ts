@@ -306,7 +306,7 @@ const DESCRIPTIONS: Readonly<Record<string, string | Readonly<Record<string, str
   size: "The number of controllers.",
   size_bytes: "The size of the checkpoint file.",
   source: "Where the value comes from.",
-  stall_reason: "Why the move makes no progress; null while it does.",
+  stall_reason: "The known obstacle of the move, with its remedy; null without one.",
   started_timestamp_ms: "The start of the operation, in milliseconds since 1970.",
   state: {
     maintenance: "How far the maintenance is.",

@@ -20,13 +20,18 @@ export const OPERATION_FAMILIES: readonly ControllerFamily[] = [
   ),
   gauge(
     "quorate_operation_stalled",
-    "1 while a move of the operation makes no progress or all remaining ones are blocked, else 0.",
+    "1 while a move of the operation has a known obstacle, such as a fenced broker, or all remaining ones are blocked, else 0. Age alone does not count.",
     ofOperation(({ isStalled }) => isStalled),
   ),
   gauge(
     "quorate_operation_active_moves",
     "Partitions that the operation is copying.",
     ofOperation(({ activeMoves }) => activeMoves),
+  ),
+  gauge(
+    "quorate_operation_slow_moves",
+    "Partitions that the operation has been copying for more than 10 minutes without a known obstacle. That is normal for large ones.",
+    ofOperation(({ slowMoves }) => slowMoves),
   ),
   gauge(
     "quorate_operation_remaining_moves",

@@ -83,7 +83,7 @@ const start = route({
   client: null,
   summary: "Start an operation",
   description:
-    "The goal decommission takes broker_ids, replication-factor takes topic_name and replication_factor, and assignments takes assignments. Refused during another operation, and in a quorum with Apache controllers.",
+    "The goal decommission takes broker_ids, replication-factor takes topic_name and replication_factor, and assignments takes assignments. A decommission during another one adds its brokers to that operation, which keeps its id. Anything else is refused during an operation, and in a quorum with Apache controllers.",
   noIdempotencyReason: "a request with an operation_id is safe to repeat.",
   body: fields({
     goal: oneOf(GOALS),

@@ -7,7 +7,7 @@ import {
   MAX_HOLDER_LENGTH,
   RESTART_ADVICE,
 } from "../../../src/state/brokers/decide-maintenance.ts";
-import { isOkToStop } from "../../../src/state/brokers/stop-check.ts";
+import { isOkToStop, MAX_STOP_REASONS } from "../../../src/state/brokers/stop-check.ts";
 import type { BrokerState } from "../../../src/state/model/metadata-view.ts";
 import { badRequest, notFound, unavailable } from "../http/kafka-error.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
@@ -65,7 +65,7 @@ const checkStop = route({
     }
     request.pinReadOffset();
     const ids = selectedIds((await quorumClient.read({ what: "brokers" })).brokers, query);
-    const { counts, risks } = await readRisks(
+    const { counts, risks, reasons } = await readRisks(
       quorumClient,
       ids,
       absent.map((one) => one.brokerId),
@@ -78,6 +78,7 @@ const checkStop = route({
       under_min_isr_partitions: counts["under-min-isr"],
       unavoidable_partitions: counts.unavoidable,
       partitions: risks.map(riskJson),
+      reasons,
       absent_brokers: absent
         .filter((one) => !ids.includes(one.brokerId))
         .map((one) => ({ broker_id: one.brokerId, reason: one.reason, holder: one.holder })),
@@ -115,17 +116,19 @@ async function readRisks(
   const counts = { offline: 0, "under-min-isr": 0, unavoidable: 0 };
   const avoidable: NamedRisk[] = [];
   const unavoidable: NamedRisk[] = [];
+  const reasons = new Set<string>();
   const parts = quorumClient.survey({ what: "stop-risks", brokerIds: ids, absentIds, from: null });
   for await (const part of parts) {
     counts.offline += part.counts.offline;
     counts["under-min-isr"] += part.counts["under-min-isr"];
     counts.unavoidable += part.counts.unavoidable;
+    for (const reason of part.reasons) if (reasons.size < MAX_STOP_REASONS) reasons.add(reason);
     for (const risk of part.risks) {
       const named = risk.isUnavoidable ? unavoidable : avoidable;
       if (named.length < MAX_NAMED_RISKS) named.push(risk);
     }
   }
-  return { counts, risks: [...avoidable, ...unavoidable] };
+  return { counts, risks: [...avoidable, ...unavoidable], reasons: [...reasons] };
 }
 
 const EFFECTS = { offline: "offline", "under-min-isr": "under_min_isr" } as const;

@@ -32,6 +32,7 @@ export function operationJson(links: Links, operation: VisibleOperation) {
       ...moveJson(move),
       age_ms: Math.round(move.ageMs),
       stall_reason: move.stallReason,
+      slow_reason: move.slowReason,
     })),
     blocked_count: operation.blockedCount,
     blockers: operation.blockers.map(blockerJson),

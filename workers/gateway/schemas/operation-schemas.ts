@@ -32,7 +32,7 @@ const KafkaOperation = item("KafkaOperation", {
   pause_reason: v.nullable(v.string()),
   is_stalled: v.pipe(
     v.boolean(),
-    v.description("Whether a move makes no progress, or all remaining ones are blocked."),
+    v.description("Whether a move has a stall_reason, or all remaining ones are blocked."),
   ),
   principal: v.string(),
   started_timestamp_ms: int,
@@ -51,6 +51,12 @@ const KafkaOperation = item("KafkaOperation", {
         ...replicas,
         age_ms: int,
         stall_reason: v.nullable(v.string()),
+        slow_reason: v.pipe(
+          v.nullable(v.string()),
+          v.description(
+            "Advice for a move that is older than 10 minutes and has no stall_reason; null for any other.",
+          ),
+        ),
       }),
     ),
     v.description("The moves in progress."),

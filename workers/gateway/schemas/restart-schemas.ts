@@ -2,6 +2,7 @@
 
 import * as v from "valibot";
 import { MAX_NAMED_RISKS } from "../../../src/controller/api/read-result.ts";
+import { MAX_STOP_REASONS } from "../../../src/state/brokers/stop-check.ts";
 import { count, ids, int, item } from "./common-schemas.ts";
 
 const partitionAtRisk = v.strictObject({
@@ -40,6 +41,12 @@ export const RESTART_SCHEMAS = {
       v.array(partitionAtRisk),
       v.description(
         `Of topics that the caller may describe: at most ${MAX_NAMED_RISKS} avoidable ones, then as many unavoidable ones.`,
+      ),
+    ),
+    reasons: v.pipe(
+      v.array(v.string()),
+      v.description(
+        `Why the other replicas of the avoidable partitions do not count, such as a fenced broker or a failed log directory, with the remedies. At most ${MAX_STOP_REASONS}.`,
       ),
     ),
     absent_brokers: v.pipe(

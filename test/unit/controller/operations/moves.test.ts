@@ -4,7 +4,10 @@ import { expect, test } from "vitest";
 import { describeOperation } from "../../../../src/state/operations/operation-status.ts";
 import { MovingCluster, SECOND_DIRECTORY, times } from "./moving-cluster.ts";
 
-const FENCED = "Broker 15 is fenced. Start it again, or cancel the operation.";
+const CANCEL = "Otherwise cancel the operation with `quorate reassignment cancel`.";
+const FENCED = `Broker 15 is fenced. Start it again. ${CANCEL}`;
+const FULL_DISK =
+  "If the copy has filled the disk, wait until the operation is cancelled, delete the folder <topic>-<partition> from the log directory of that broker, and then restart it.";
 const activeIndexes = ({ status }: MovingCluster) =>
   status.moves.map((move) => move.partitionIndex);
 
@@ -51,7 +54,9 @@ test("moves to a fenced broker are named, write nothing while they wait, and con
   const { offset } = moving.view;
   moving.cluster.run(30_000);
   expect(moving.view.offset).toBe(offset);
-  expect(moving.status.moves).toMatchObject([{ topic: "orders", stallReason: FENCED }]);
+  expect(moving.status.moves).toMatchObject([
+    { topic: "orders", stallReason: `${FENCED} ${FULL_DISK}` },
+  ]);
   moving.beat(15);
   moving.catchUp();
   expect(moving.status).toMatchObject({ state: "completed", finishedMoves: 2 });
@@ -62,12 +67,12 @@ test.each([
   [
     15,
     { offlineLogDirs: [SECOND_DIRECTORY] },
-    "Broker 15 has a failed log directory. Repair and restart it, or cancel the operation.",
+    `Broker 15 has a failed log directory (${SECOND_DIRECTORY}). Repair or replace the disk, and restart the broker. ${CANCEL}`,
   ],
   [
     11,
     { wantFence: true },
-    "The partition has no leader. Start a broker that has an in-sync replica. If none will return, run `quorate election unclean <topic> <partition>`, which can lose messages. If all replicas are gone, the messages are lost: add `--leader <id> --accept data-loss` to restart the partition empty, or delete the topic.",
+    "The partition has no leader. Broker 11 is fenced. Start it again. If no complete replica will return, run `quorate election unclean <topic> <partition>`, which can lose messages. If all replicas are gone, the messages are lost: add `--leader <id> --accept data-loss` to restart the partition empty, or delete the topic.",
   ],
 ])("after broker %i has sent %j, one move is blocked and the other starts", (id, beat, reason) => {
   const moving = new MovingCluster([[11], [12]]);
@@ -77,15 +82,36 @@ test.each([
   expect(moving.status.blockers).toEqual([{ topic: "orders", partitionIndex: 0, reason }]);
 });
 
-test("a move is named after ten minutes, or at once if it makes brokers refuse producers", () => {
+test("a move is slow after ten minutes, and stalled only with a known obstacle", () => {
+  const moving = new MovingCluster([[11, 12, 13]]);
+  moving.assign([[11, 12, 14]]);
+  const moveAfter = (ms: number) =>
+    describeOperation(moving.view, moving.cluster.nowMs + ms)?.moves[0];
+  const age =
+    "Broker 14 has been copying for more than 10 minutes, which is normal for a large partition.";
+  expect(moveAfter(590_000)).toMatchObject({ stallReason: null, slowReason: null });
+  expect(moveAfter(600_000)).toMatchObject({
+    stallReason: null,
+    slowReason: `${age} It catches up only if the rate exceeds 3 times what producers write to the moving partitions of broker 11. \`quorate reassignment rate\` changes the rate.`,
+  });
+  moving.change({ what: "rate", rateBytesPerSecond: 0 });
+  expect(moveAfter(600_000)?.slowReason).toBe(age);
+  moving.beat(14, { wantFence: true });
+  expect(moveAfter(600_000)).toMatchObject({
+    stallReason: expect.stringMatching(/^Broker 14 is fenced/),
+    slowReason: null,
+  });
+});
+
+test("a move that makes brokers refuse producers is named until the config has the advised value", () => {
   const moving = new MovingCluster([[11]]);
   moving.assign([[11, 12]]);
-  const reasonAfter = (ms: number) =>
-    describeOperation(moving.view, moving.cluster.nowMs + ms)?.moves[0]?.stallReason;
-  expect(reasonAfter(590_000)).toBeNull();
-  expect(reasonAfter(600_000)).toMatch(/^Broker 12 has not caught up within 10 minutes/);
   moving.configure("orders", "min.insync.replicas", "2");
-  expect(reasonAfter(0)).toMatch(/^Producers with acks=all are refused until broker 12/);
+  expect(moving.status.moves[0]?.stallReason).toMatch(
+    /^Producers with acks=all are refused until broker 12 .* Lower that config to 1,/,
+  );
+  moving.configure("orders", "min.insync.replicas", "1");
+  expect(moving.status.moves[0]?.stallReason).toBeNull();
 });
 
 test("a reduction names the replica that it waits for, and respects a min ISR that was raised meanwhile", () => {
@@ -127,8 +153,13 @@ test.each([[null], [[13]]])(
     const moving = new MovingCluster([[11]]);
     moving.assign([[12]]);
     moving.reassign(0, replicas);
-    expect(moving.status).toMatchObject({ state: "paused", moves: [] });
+    const reason = `Another client has changed the target 12 to ${replicas ?? 11}.`;
+    const blockers = [{ topic: "orders", partitionIndex: 0, reason }];
+    expect(moving.status).toMatchObject({ state: "paused", moves: [], blockers });
     expect(moving.throttles).toEqual({});
+    moving.change({ what: "resume" });
+    moving.catchUp();
+    expect([moving.status.state, moving.replicas()]).toEqual(["completed", [[12]]]);
   },
 );
 

@@ -5,14 +5,17 @@ import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { Prng } from "../../../../src/base/prng.ts";
 import { Refusal } from "../../../../src/base/refusal.ts";
+import { maintenanceRecord } from "../../../../src/state/brokers/decide-maintenance.ts";
 import { placeReplicas } from "../../../../src/state/partitions/placement.ts";
 import { type BrokerInTest, clusterState, uuid } from "../cluster-state.ts";
 
 function place(
   brokers: readonly BrokerInTest[],
-  { partitions = 1, replicationFactor = 1, seed = 1 } = {},
+  { partitions = 1, replicationFactor = 1, seed = 1, reserved = [] as number[] } = {},
 ) {
-  const view = clusterState(brokers).view();
+  const state = clusterState(brokers);
+  for (const id of reserved) state.apply(maintenanceRecord(id, "drained", "roll"));
+  const view = state.view();
   return placeReplicas(view, { partitions, replicationFactor }, Prng.fromNumber(seed));
 }
 
@@ -121,6 +124,36 @@ it("replica placement uses a fenced broker only when its rack has no other", () 
   for (const replicas of placed(brokers, { partitions: 30, replicationFactor: 3 })) {
     expect(replicas[2]).toBe(2);
   }
+});
+
+describe("with two brokers in maintenance", () => {
+  /** The reserved brokers of each of 12 partitions. The rack of a broker is the letter at its id. */
+  function reservedReplicas(racks: string, replicationFactor: number) {
+    const brokers = [...racks].map((rack, id) => ({ id, rack }));
+    const all = placed(brokers, { partitions: 12, replicationFactor, reserved: [0, 1] });
+    for (const replicas of all) {
+      const used = new Set(replicas.map((id) => racks[id]));
+      expect(used.size).toBe(Math.min(new Set(racks).size, replicationFactor));
+    }
+    return all.map((replicas) => replicas.filter((id) => id < 2).length);
+  }
+
+  it.each([
+    ["aaaaaa", 3, 0],
+    ["abcabc", 3, 0],
+    ["abcde", 3, 0],
+    ["abcd", 3, 1],
+    ["aaaa", 3, 1],
+    ["aabbcc", 3, 1],
+    ["aa", 2, 2],
+  ])("racks %s and factor %i give each partition %i of them", (racks, factor, count) => {
+    expect(reservedReplicas(racks, factor)).toEqual(Array(12).fill(count));
+  });
+
+  it("a reserved broker comes after an available one, and before a fenced one", () => {
+    const brokers = [{ id: 1, fenced: true }, { id: 2 }, { id: 3 }];
+    expect(placed(brokers, { replicationFactor: 3, reserved: [2] })).toEqual([[3, 2, 1]]);
+  });
 });
 
 describe("replica placement refusals", () => {

@@ -1,0 +1,106 @@
+/**
+ * Says why a broker or a replica is skipped or awaited, and what an operator can do about it. Plans, operations and the stop check
+ * share these sentences. They name no topic, because the reader may lack the permission to describe it.
+ */
+
+import type { Uuid } from "../../base/uuid.ts";
+import { isInMaintenance, type MetadataView, type PartitionState } from "../model/metadata-view.ts";
+import { isActive } from "./leader-election.ts";
+import { hasUncordonedDirs } from "./placement.ts";
+import { diskProblemOf, leaderCandidates } from "./replica-problems.ts";
+
+/** The brokers or directories in one message. An OperationRecord stores up to 20 messages. */
+const MAX_NAMED = 3;
+
+const REPAIR = "Repair or replace the disk, and restart the broker.";
+
+/** Null if the broker is active. */
+export function absenceOf(view: MetadataView, brokerId: number): string | null {
+  if (isActive(view, brokerId)) return null;
+  const broker = view.broker(brokerId);
+  const state = broker === null ? "not registered" : broker.fenced ? "fenced" : "shutting down";
+  return `Broker ${brokerId} is ${state}. Start it again.`;
+}
+
+/** Null unless the broker is reserved. */
+export function reservationOf(view: MetadataView, brokerId: number): string | null {
+  const broker = view.broker(brokerId);
+  if (!isInMaintenance(broker)) return null;
+  const subject = `Broker ${brokerId} is in maintenance for "${broker?.maintenance?.holder}"`;
+  return broker?.maintenance?.state === "recovering"
+    ? `${subject} until it runs and is in sync.`
+    : `${subject}. When that work is done, run \`quorate broker maintenance disable ${brokerId}\`.`;
+}
+
+/** Why a broker gets no new replica; null if it can get one. */
+export function destinationObstacle(view: MetadataView, brokerId: number): string | null {
+  const broker = view.broker(brokerId);
+  if (view.leavingBrokerIds().includes(brokerId))
+    return `Broker ${brokerId} is decommissioned. To use it again, run \`quorate broker recommission ${brokerId}\`.`;
+  if (broker === null || !isActive(view, brokerId)) return absenceOf(view, brokerId);
+  if (broker.failedLogDirs.length > 0)
+    return `Broker ${brokerId} has a failed log directory${inBrackets(broker.failedLogDirs)}. ${REPAIR}`;
+  if (hasUncordonedDirs(broker)) return reservationOf(view, brokerId);
+  return `All log directories of broker ${brokerId} are cordoned. Remove one from its config cordoned.log.dirs.`;
+}
+
+/** Why a replica can neither lead nor fetch; null if it is online. */
+export function offlineReason(
+  view: MetadataView,
+  partition: PartitionState,
+  brokerId: number,
+): string | null {
+  const absence = absenceOf(view, brokerId);
+  if (absence !== null) return absence;
+  const problem = diskProblemOf(view, partition, brokerId);
+  const subject = `The replica on broker ${brokerId} is in`;
+  if (problem === "missing")
+    return `${subject} a log directory that the broker no longer has. Restart the broker with that directory.`;
+  if (problem !== "failed") return null;
+  return `${subject} a failed log directory${inBrackets(view.broker(brokerId)?.failedLogDirs ?? [])}. ${REPAIR}`;
+}
+
+/** Why these replicas are not in the ISR of a partition that has a leader. */
+export function lagReasons(
+  view: MetadataView,
+  partition: PartitionState,
+  brokerIds: readonly number[],
+): string {
+  return firstSentences(
+    brokerIds,
+    (id) => offlineReason(view, partition, id) ?? `Broker ${id} is catching up.`,
+  );
+}
+
+/** Why the replicas of an offline partition cannot change, with the ways out. */
+export function leaderlessReason(view: MetadataView, partition: PartitionState): string {
+  const candidates = leaderCandidates(view, partition) ?? [];
+  const awaited = candidates.filter(({ isAwaited }) => isAwaited);
+  const reasons = firstSentences(
+    (awaited.length > 0 ? awaited : candidates).map(({ brokerId }) => brokerId),
+    (id) => offlineReason(view, partition, id) ?? `The replica on broker ${id} may lack messages.`,
+  );
+  return `The partition has no leader. ${reasons} If no complete replica will return, run \`quorate election unclean <topic> <partition>\`, which can lose messages. If all replicas are gone, the messages are lost: add \`--leader <id> --accept data-loss\` to restart the partition empty, or delete the topic.`;
+}
+
+/** The sentences about the first brokers, and the ids of the others. */
+export function firstSentences(
+  brokerIds: readonly number[],
+  sentenceOf: (brokerId: number) => string | null,
+): string {
+  const others = brokerIds.slice(MAX_NAMED);
+  const sentences = brokerIds.slice(0, MAX_NAMED).flatMap((id) => sentenceOf(id) ?? []);
+  if (others.length > 0) sentences.push(`Also check ${brokersText(others)}.`);
+  return sentences.join(" ");
+}
+
+/** "broker 11", "brokers 11, 12". */
+export function brokersText(brokerIds: readonly number[]): string {
+  return `${brokerIds.length === 1 ? "broker" : "brokers"} ${brokerIds.join(", ")}`;
+}
+
+function inBrackets(directories: readonly Uuid[]): string {
+  if (directories.length === 0) return "";
+  const rest = directories.length > MAX_NAMED ? " and others" : "";
+  return ` (${directories.slice(0, MAX_NAMED).join(", ")}${rest})`;
+}
