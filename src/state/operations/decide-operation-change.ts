@@ -13,8 +13,12 @@ import {
   operationRecord,
 } from "../model/operation-state.ts";
 import { brokersText } from "../partitions/obstacles.ts";
-import { checkGoal, destinationsOf } from "../planning/check-goal.ts";
-import { checkingAssignments, targetRecords } from "./assignments.ts";
+import { checkGoal, namingPartition } from "../planning/check-goal.ts";
+import { GoalRules } from "../planning/goal-rules.ts";
+import { RISKS, type RiskName, type Scope } from "../planning/plan.ts";
+import { riskRefusal } from "../planning/risks.ts";
+import { checkingAssignments, findingTargetRisks, targetRecords } from "./assignments.ts";
+import { inheritedState } from "./extension.ts";
 import { MAX_ACTIVE_MOVES, without } from "./move-steps.ts";
 import { APACHE_ADVICE, type OperationGoal } from "./operation.ts";
 import { type OperationStatus, statusOf } from "./operation-status.ts";
@@ -26,8 +30,9 @@ interface Start {
   readonly what: "start";
   /** Chosen by the caller, so that a repeated request starts nothing. */
   readonly operationId: Uuid;
-  /** A decommission during another one replaces its goal, and must include its brokers. */
+  /** A decommission during another one replaces its goal, so it must be the result of `extendedGoal`. */
   readonly goal: OperationGoal;
+  readonly accept?: readonly RiskName[] | undefined;
   /** For each broker and direction; 0 for no throttle. */
   readonly rateBytesPerSecond?: number | undefined;
   /** The limit on the copies that a broker sends at a time, and on those that it receives. */
@@ -49,6 +54,8 @@ export interface OperationContext {
   readonly epoch: number;
   /** The start of a sentence that names the Apache voters; null without any. */
   readonly mixedQuorum: string | null;
+  /** Whether a refusal may name a topic. */
+  readonly mayDescribe: (topic: string) => boolean;
 }
 
 const NO_OPERATION = new Refusal(
@@ -63,7 +70,8 @@ const NOT_BLOCKED = { blockedCount: 0, blockers: [] } as const;
 
 /**
  * Changes only the stored operation; the executor moves the replicas. Each change can be repeated. Error codes: INVALID_REQUEST,
- * REASSIGNMENT_IN_PROGRESS, NO_REASSIGNMENT_IN_PROGRESS, POLICY_VIOLATION (mixed quorum), and those for an impossible goal.
+ * REASSIGNMENT_IN_PROGRESS, NO_REASSIGNMENT_IN_PROGRESS, POLICY_VIOLATION (mixed quorum, or a risk that is not accepted), and those
+ * for an impossible goal.
  */
 export function* decideOperationChange(
   change: OperationChange,
@@ -111,15 +119,20 @@ function* decideStart(
     return responseOnly(statusOf(last, view, context.timeMs));
   const extended = goal.kind === "decommission" && isExtendable(last) ? last : null;
   if (extended === null && last !== null && isInProgress(last)) return responseOnly(busy(last));
-  const checked =
+  const targets =
+    goal.kind === "assignments" ? yield* checkingAssignments(goal.partitions, view) : [];
+  if (targets instanceof Refusal) return responseOnly(targets);
+  const risks =
     goal.kind === "assignments"
-      ? yield* checkingAssignments(goal.partitions, view)
+      ? yield* findingTargetRisks(targets, view)
       : yield* checkGoal(view, goal);
-  if (checked instanceof Refusal) return responseOnly(checked);
-  const pages = targetRecords(checked ?? []);
+  if (risks instanceof Refusal) return responseOnly(namingPartition(risks, context.mayDescribe));
+  const refusal = riskRefusal(risks, start.accept ?? [], context.mayDescribe);
+  if (refusal !== null) return responseOnly(refusal);
+  const pages = targetRecords(targets);
   const operation = {
     ...newOperation(start, view, context),
-    ...(extended && inherited(extended, start)),
+    ...(extended && inheritedState(extended, start)),
     targetPages: pages.length,
   };
   const response = statusOf(operation, view, context.timeMs);
@@ -138,25 +151,14 @@ function busy({ kind, state, description }: OperationState): Refusal {
   return new Refusal(ErrorCode.REASSIGNMENT_IN_PROGRESS, message);
 }
 
-/** What a decommission keeps when a further request extends it. The goal and the destinations are those of the new request. */
-function inherited(last: OperationState, start: Start): Partial<OperationState> {
-  const { operationId, startedMs, state, pauseReason, epoch } = last;
-  const { finishedMoves, moves, throttledTopics, throttledBrokers } = last;
-  return {
-    ...{ operationId, startedMs, state, pauseReason, epoch },
-    ...{ finishedMoves, moves, throttledTopics, throttledBrokers },
-    rateBytesPerSecond: start.rateBytesPerSecond ?? last.rateBytesPerSecond,
-    maxMovesPerBroker: start.maxMovesPerBroker ?? last.maxMovesPerBroker,
-  };
-}
-
 function newOperation(
-  { operationId, goal, rateBytesPerSecond, maxMovesPerBroker }: Start,
+  { operationId, goal, accept = [], rateBytesPerSecond, maxMovesPerBroker }: Start,
   view: MetadataView,
   { principal, timeMs, epoch }: OperationContext,
 ): Omit<OperationState, "targetPages"> {
   const brokerIds = goal.kind === "decommission" ? ascending(goal.brokerIds) : [];
-  const destinations = goal.kind === "assignments" ? [] : destinationsOf(view, goal, {});
+  const destinations = goal.kind === "assignments" ? [] : new GoalRules(view, goal).destinations;
+  const scope: Scope = goal.kind === "assignments" ? {} : goal;
   const hasFactor = goal.kind === "replication-factor";
   return {
     operationId,
@@ -166,6 +168,10 @@ function newOperation(
     brokerIds,
     topicId: hasFactor ? goal.topicId : ZERO_UUID,
     replicationFactor: hasFactor ? goal.replicationFactor : 0,
+    topics: scope.topics ?? [],
+    excludeTopics: scope.excludeTopics ?? [],
+    toBrokerIds: ascending(scope.toBrokerIds ?? []),
+    acceptedRisks: RISKS.filter((risk) => accept.includes(risk)),
     principal: clipMessage(principal),
     startedMs: timeMs,
     endedMs: -1,
@@ -191,6 +197,8 @@ function descriptionOf(goal: OperationGoal, view: MetadataView): string {
       return `the decommission of ${brokersText(ascending(goal.brokerIds))}`;
     case "rebalance":
       return "the rebalance";
+    case "repair":
+      return "the repair of replicas on failed disks";
     case "replication-factor":
       return `the change of topic ${view.topicById(goal.topicId)?.name} to replication factor ${goal.replicationFactor}`;
     case "assignments":

@@ -11,6 +11,8 @@ import { diskProblemOf, leaderCandidates } from "./replica-problems.ts";
 
 /** The brokers or directories in one message. An OperationRecord stores up to 20 messages. */
 const MAX_NAMED = 3;
+/** The brokers in a message about a whole plan. */
+const MAX_NAMED_DESTINATIONS = 20;
 
 const REPAIR = "Repair or replace the disk, and restart the broker.";
 
@@ -42,6 +44,10 @@ export function destinationObstacle(view: MetadataView, brokerId: number): strin
     return `Broker ${brokerId} has a failed log directory${inBrackets(broker.failedLogDirs)}. ${REPAIR}`;
   if (hasUncordonedDirs(broker)) return reservationOf(view, brokerId);
   return `All log directories of broker ${brokerId} are cordoned. Remove one from its config cordoned.log.dirs.`;
+}
+
+export function destinationObstacles(view: MetadataView, brokerIds: readonly number[]): string {
+  return firstSentences(brokerIds, (id) => destinationObstacle(view, id), MAX_NAMED_DESTINATIONS);
 }
 
 /** Why a replica can neither lead nor fetch; null if it is online. */
@@ -83,14 +89,14 @@ export function leaderlessReason(view: MetadataView, partition: PartitionState):
   return `The partition has no leader. ${reasons} If no complete replica will return, run \`quorate election unclean <topic> <partition>\`, which can lose messages. If all replicas are gone, the messages are lost: add \`--leader <id> --accept data-loss\` to restart the partition empty, or delete the topic.`;
 }
 
-/** The sentences about the first brokers, and the ids of the others. */
-export function firstSentences(
+/** The sentences about the first brokers, and the number of the others. */
+function firstSentences(
   brokerIds: readonly number[],
   sentenceOf: (brokerId: number) => string | null,
+  limit = MAX_NAMED,
 ): string {
-  const others = brokerIds.slice(MAX_NAMED);
-  const sentences = brokerIds.slice(0, MAX_NAMED).flatMap((id) => sentenceOf(id) ?? []);
-  if (others.length > 0) sentences.push(`Also check ${brokersText(others)}.`);
+  const sentences = brokerIds.slice(0, limit).flatMap((id) => sentenceOf(id) ?? []);
+  if (brokerIds.length > limit) sentences.push(`Further brokers: ${brokerIds.length - limit}.`);
   return sentences.join(" ");
 }
 

@@ -10,7 +10,7 @@ const CANCEL = "Otherwise cancel the operation with `quorate reassignment cancel
 /** The brokers 11 to 15, of which 14 has two directories, and the topic t. */
 async function startWith(minIsr: number, ...replicas: number[][]) {
   const properties = { "broker.session.timeout.ms": "6000000" };
-  const cluster = await RestartCluster.start({ properties, metadataVersion: 25 });
+  const cluster = await RestartCluster.start({ properties, metadataVersion: 30 });
   const { client } = cluster;
   await client.topics.delete("orders");
   await cluster.register(14, [FIRST_DISK, SECOND_DISK]);
@@ -69,12 +69,14 @@ async function startWith(minIsr: number, ...replicas: number[][]) {
       await cluster.run(0);
     },
     /** Lets the replicas on running brokers join their ISRs until nothing changes. Returns the state of the operation. */
-    async catchUp() {
+    async catchUp(exceptIds: number[] = []) {
       for (let isChanged = true; isChanged; ) {
         await cluster.run(2);
         isChanged = false;
         for (const one of await client.partitions.list("t").all()) {
-          const isr = one.replica_ids.filter((id) => cluster.running.has(id));
+          const isr = one.replica_ids.filter(
+            (id) => cluster.running.has(id) && !exceptIds.includes(id),
+          );
           if (one.leader_id < 0 || isr.length === one.isr.length) continue;
           cluster.setIsr("t", one.partition_id, isr);
           isChanged = true;
@@ -242,6 +244,79 @@ describe("an operation", () => {
   });
 });
 
+describe("a plan", () => {
+  const SHORTAGE =
+    "Cannot move t/0. Too few brokers: a partition with replication factor 4 would have only 3 to choose from.";
+
+  test.each([
+    ...OBSTACLES,
+    [
+      "All log directories of broker 14 are cordoned. Remove one from its config cordoned.log.dirs.",
+      (s: Started) => s.beat(14, { cordoned_log_dirs: [FIRST_DISK, SECOND_DISK] }),
+      (s: Started) => s.beat(14, { cordoned_log_dirs: [FIRST_DISK] }),
+    ] as const,
+    [
+      "Broker 14 is decommissioned. To use it again, run `quorate broker recommission 14`.",
+      (s: Started) => s.client.operations.start({ goal: "decommission", broker_ids: [14] }),
+      (s: Started, text: string) => s.follow(text, "broker recommission"),
+    ] as const,
+  ])("says why it cannot use a broker: %s", async (reason, cause, remedy) => {
+    const s = await startWith(1, [11, 12, 13, 15]);
+    await cause(s);
+    expect(await s.say("rebalance")).toContain(`No replica moves to or from broker 14. ${reason}`);
+    const text = await s.say("broker decommission 15");
+    expect(text).toContain(`${SHORTAGE} ${reason} Add brokers, or lower`);
+    await remedy(s, text);
+    await s.catchUp();
+    expect(await s.say("broker decommission 15")).toContain("Partitions to change 1 ");
+  });
+
+  test("with too few brokers succeeds after the printed reduction of the factor", async () => {
+    const s = await startWith(1, [11, 12, 13, 15]);
+    const goal = { goal: "decommission", broker_ids: [14, 15] } as const;
+    await expect(s.client.operations.start(goal)).rejects.toThrow(SHORTAGE);
+    await s.follow(await s.say("broker decommission 14 15"), "topic alter");
+    await s.catchUp();
+    await s.client.operations.start(goal);
+    expect([await s.catchUp(), (await s.replicas())[0]?.toSorted()]).toEqual([
+      "completed",
+      [11, 12, 13],
+    ]);
+  });
+
+  test("whose destination is unregistered during the operation names the partition, and succeeds with a new broker after a new start", async () => {
+    const s = await startWith(1, [11, 12, 13, 15]);
+    const goal = { goal: "decommission", broker_ids: [15] } as const;
+    await s.client.operations.start(goal);
+    await s.cluster.run(0);
+    await s.client.reassignments.cancel("t", 0);
+    await s.stop(14);
+    await s.client.brokers.unregister(14);
+    await s.follow(await s.say("reassignment list"), "reassignment resume");
+    const text = await s.say("reassignment list");
+    expect(text).toContain("Blocked t/0: Too few brokers");
+    await s.follow(text, "reassignment cancel");
+    await s.cluster.register(16);
+    await s.client.operations.start(goal);
+    expect(await s.catchUp()).toBe("completed");
+  });
+
+  test("for a lower factor names the replicas that are not in sync, and the config that forbids it", async () => {
+    const s = await startWith(3, [11, 12, 14]);
+    const line = "topic alter t --replication-factor 2";
+    expect(await s.say(line)).toContain("min.insync.replicas of 3. Lower that config first.");
+    await s.say("config set min.insync.replicas=2 --topic t");
+    await s.failDisk();
+    await s.stop(12);
+    expect(await s.say(line)).toContain(
+      `Blocked t/0: The 2 remaining replicas must be in sync. Broker 12 is fenced. Start it again. The replica on broker 14 is in ${FAILED}`,
+    );
+    await s.restart(12);
+    await s.catchUp([14]);
+    expect(await s.say(line)).toContain("Partitions to change 1 ");
+  });
+});
+
 describe("the stop check", () => {
   test.each([
     ...OBSTACLES.map(
@@ -276,14 +351,25 @@ describe("the stop check", () => {
     expect(await s.say("broker ok-to-stop 14")).toMatch(/^0 Broker 14 can stop\./);
   });
 
-  test("passes after the printed commands have added a replica and set the default of min ISR", async () => {
+  test("passes after the printed command has added a replica", async () => {
     const s = await startWith(1, [11]);
     const text = await s.say("broker ok-to-stop 11");
     expect(text).toMatch(/^3 /);
     await s.follow(text, "topic alter", { n: 2 });
     await s.catchUp();
-    await s.follow(text, "config set", { n: 1 });
     expect(await s.say("broker ok-to-stop 11")).toBe("0 Broker 11 can stop.");
+  });
+
+  test("stops its note about the unknown default of min ISR after the printed command", async () => {
+    const cluster = await RestartCluster.start({ metadataVersion: 25 });
+    await cluster.command("broker ok-to-stop 11");
+    const [, line = ""] = /`quorate (.*)`/.exec(cluster.notes.join()) ?? [];
+    await cluster.command(line.replace("<n>", "2"));
+    await cluster.command("broker ok-to-stop 11");
+    expect([line, cluster.notes]).toEqual([
+      "config set min.insync.replicas=<n> --broker-defaults",
+      [],
+    ]);
   });
 });
 

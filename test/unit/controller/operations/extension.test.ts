@@ -56,6 +56,17 @@ test("a paused decommission stays paused when it is extended, and an impossible 
   expect([moving.status.state, sorted(moving)]).toEqual(["completed", [[13, 14, 15]]]);
 });
 
+test("an extension keeps the scope unless it names another one, without the destinations that now leave", () => {
+  const moving = new MovingCluster([[11], [12]]);
+  moving.create("other", [[11]]);
+  moving.start({ ...leaving(11), topics: ["orders"], toBrokerIds: [13, 14] });
+  moving.start(leaving(13));
+  expect(moving.view.operation()).toMatchObject({ topics: ["orders"], toBrokerIds: [14] });
+  moving.start({ ...leaving(12), toBrokerIds: [15] });
+  moving.catchUp();
+  expect([moving.replicas(), moving.replicas("other")]).toEqual([[[14], [15]], [[11]]]);
+});
+
 test("an extension accepts a broker of the operation that is unregistered and empty by now", () => {
   const moving = new MovingCluster([[11], [12]]);
   moving.start(leaving(11, 13));
