@@ -108,13 +108,16 @@ async function runProposal(
   options: PlanOptions,
 ): Promise<Output> {
   const { save, execute } = options;
-  const { moves, hiddenCount = 0 } = proposal;
+  const { request: goal, moves, hiddenCount = 0 } = proposal;
   const checked = await checkProposal(client, proposal, options);
   if (!isJson() || execute) for (const line of [...shown.lines, ...checked.lines]) report(line);
   if (save !== undefined) savePlan(proposal, save);
   if (execute) return startOperation(client, checked, options);
   const { value: current } = await client.operations.current();
-  if (current !== null && !hasEnded(current))
+  const isExtension = goal.goal === "decommission" && current?.goal === goal.goal;
+  if (isExtension && (current.state === "running" || current.state === "paused"))
+    note(`The plan includes the ${operationTitle(current)}, which --execute would extend.`);
+  else if (current !== null && !hasEnded(current))
     note(
       `Warning: the ${operationTitle(current)} has not ended, and a cluster runs one operation at a time.`,
     );

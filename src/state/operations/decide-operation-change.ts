@@ -6,8 +6,14 @@ import type { Steps } from "../../base/steps.ts";
 import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
 import { clipMessage, type Decision, responseOnly } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
-import { isInProgress, type OperationState, operationRecord } from "../model/operation-state.ts";
-import { checkGoal } from "../planning/check-goal.ts";
+import {
+  isExtendable,
+  isInProgress,
+  type OperationState,
+  operationRecord,
+} from "../model/operation-state.ts";
+import { brokersText } from "../partitions/obstacles.ts";
+import { checkGoal, namingPartition } from "../planning/check-goal.ts";
 import { GoalRules } from "../planning/goal-rules.ts";
 import { RISKS, type RiskName, type Scope } from "../planning/plan.ts";
 import { riskRefusal } from "../planning/risks.ts";
@@ -17,6 +23,7 @@ import {
   pageCount,
   targetRecords,
 } from "./assignments.ts";
+import { inheritedState } from "./extension.ts";
 import { MAX_ACTIVE_MOVES, without } from "./move-steps.ts";
 import { APACHE_ADVICE, type Assignment, type OperationGoal } from "./operation.ts";
 import { type OperationStatus, statusOf } from "./operation-status.ts";
@@ -28,6 +35,7 @@ interface Start {
   readonly what: "start";
   /** Chosen by the caller, so that a repeated request starts nothing. */
   readonly operationId: Uuid;
+  /** A decommission during another one replaces its goal, so it must be the result of `extendedGoal`. */
   readonly goal: OperationGoal;
   /** The only moves with which the operation may reach its goal. Without them the controller plans. */
   readonly assignments?: readonly Assignment[] | undefined;
@@ -116,18 +124,21 @@ function* decideStart(
 ): Steps<Decision<OperationStatus | Refusal>> {
   const { goal, operationId } = start;
   const last = view.operation();
-  if (last?.operationId === operationId && last.awaitsTargets && isInProgress(last))
+  if (last?.requestId === operationId && last.awaitsTargets && isInProgress(last))
     return yield* decideTargets(start, last, 0, view, context);
-  if (last?.operationId === operationId) return responseOnly(statusOf(last, view, context.timeMs));
-  if (last !== null && isInProgress(last)) {
-    const message = `Another operation (${last.kind}) is ${last.state}. Wait for its end, or cancel it with \`quorate reassignment cancel\`.`;
-    return responseOnly(new Refusal(ErrorCode.REASSIGNMENT_IN_PROGRESS, message));
-  }
+  if (last?.operationId === operationId || last?.requestId === operationId)
+    return responseOnly(statusOf(last, view, context.timeMs));
+  const extended = goal.kind === "decommission" && isExtendable(last) ? last : null;
+  if (extended === null && last !== null && isInProgress(last)) return responseOnly(busy(last));
   const risks = goal.kind === "assignments" ? [] : yield* checkGoal(view, goal);
-  if (risks instanceof Refusal) return responseOnly(risks);
+  if (risks instanceof Refusal) return responseOnly(namingPartition(risks, context.mayDescribe));
   const refusal = riskRefusal(risks, start.accept ?? [], context.mayDescribe);
   if (refusal !== null) return responseOnly(refusal);
-  return yield* decideTargets(start, newOperation(start, view, context), 0, view, context);
+  const operation = {
+    ...newOperation(start, view, context),
+    ...(extended && inheritedState(extended, start)),
+  };
+  return yield* decideTargets(start, operation, extended?.targetPages ?? 0, view, context);
 }
 
 /** Stores the operation, and appends the assignments of the request to its list. The pages of a replaced list end at `oldPages`. */
@@ -152,6 +163,18 @@ function* decideTargets(
   return { records: [...pages, operationRecord(operation)], atomic: true, response };
 }
 
+function busy({ kind, state, description }: OperationState): Refusal {
+  // The description of a change of the factor has the topic, which the caller may not be allowed to see.
+  const name = kind === "replication-factor" ? "a change of a replication factor" : description;
+  const cancel = "or cancel it with `quorate reassignment cancel`.";
+  const remedy =
+    state === "paused"
+      ? `Continue it with \`quorate reassignment resume\`, ${cancel}`
+      : `Wait for its end with \`quorate reassignment list --wait\`${state === "running" ? `, ${cancel}` : "."}`;
+  const message = `Another operation is ${state}: ${name}. ${remedy}`;
+  return new Refusal(ErrorCode.REASSIGNMENT_IN_PROGRESS, message);
+}
+
 function newOperation(
   { operationId, goal, accept = [], rateBytesPerSecond, maxMovesPerBroker }: Start,
   view: MetadataView,
@@ -163,6 +186,7 @@ function newOperation(
   const hasFactor = goal.kind === "replication-factor";
   return {
     operationId,
+    requestId: operationId,
     kind: goal.kind,
     description: clipMessage(descriptionOf(goal, view)),
     brokerIds,
@@ -195,10 +219,8 @@ function newOperation(
 
 function descriptionOf(goal: OperationGoal, view: MetadataView): string {
   switch (goal.kind) {
-    case "decommission": {
-      const ids = ascending(goal.brokerIds);
-      return `the decommission of ${ids.length === 1 ? "broker" : "brokers"} ${ids.join(", ")}`;
-    }
+    case "decommission":
+      return `the decommission of ${brokersText(ascending(goal.brokerIds))}`;
     case "rebalance":
       return "the rebalance";
     case "repair":
@@ -224,7 +246,7 @@ function changed(
   if (change.what === "rate")
     return { ...operation, rateBytesPerSecond: change.rateBytesPerSecond };
   if (isCancelled) {
-    const message = `Cannot ${change.what} the operation: it is being cancelled. Start a new one after its end.`;
+    const message = `Cannot ${change.what} the operation: it is being cancelled. Wait for its end with \`quorate reassignment list --wait\`, and start a new one.`;
     return new Refusal(ErrorCode.INVALID_REQUEST, message);
   }
   switch (change.what) {

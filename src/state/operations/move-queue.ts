@@ -4,21 +4,17 @@ import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import { ZERO_UUID } from "../../base/uuid.ts";
-import type { MetadataView } from "../model/metadata-view.ts";
+import { type MetadataView, NO_LEADER } from "../model/metadata-view.ts";
 import type { Blocker, OperationState } from "../model/operation-state.ts";
 import { configuredMinIsr, MinIsr } from "../partitions/min-isr.ts";
+import { lagReasons, leaderlessReason } from "../partitions/obstacles.ts";
+import { PartitionRefusal } from "../planning/check-goal.ts";
 import type { Move, Plan } from "../planning/plan.ts";
 import { planMoves } from "../planning/plan-moves.ts";
 import { unacceptedReason } from "../planning/risks.ts";
 import { findingAssignedMoves } from "./assignments.ts";
 import { acceptedSteps, DANGERS, dangerOf } from "./move-order.ts";
-import {
-  CopySlots,
-  FOREIGN_REASSIGNMENT,
-  partitionKey,
-  progressOf,
-  without,
-} from "./move-steps.ts";
+import { CopySlots, foreignReason, partitionKey, progressOf, without } from "./move-steps.ts";
 
 const MAX_LISTED_BLOCKERS = 20;
 /** Also bounds the steps of one batch that need no slot, because they only reorder or remove replicas. */
@@ -28,8 +24,9 @@ const MAX_REBALANCE_PLANS = 3;
 const FINISHED_PER_STEP = 1024;
 const SKIPPED_PER_STEP = 8;
 
-const BELOW_MIN_ISR =
-  "The partition is below min.insync.replicas. The rebalance waits until its replicas are in sync.";
+const BELOW_MIN_ISR = "The rebalance waits, because the partition is below min.insync.replicas.";
+const START_AGAIN =
+  "The operation uses only the brokers of its start, so first cancel it with `quorate reassignment cancel`, and start it again afterwards.";
 
 const INCOMPLETE_LIST =
   "The operation waits for the rest of its list of moves. If its command has ended, run `quorate reassignment cancel`, and repeat the command.";
@@ -84,7 +81,9 @@ export class MoveQueue {
     const plan = yield* planning(view, operation);
     if (plan instanceof Refusal) {
       const refused = new Selection();
-      refused.block({ topicId: ZERO_UUID, partitionIndex: -1 }, plan.message ?? "");
+      if (plan instanceof PartitionRefusal)
+        refused.block(plan.at, `${plan.message} ${START_AGAIN}`);
+      else refused.block({ topicId: ZERO_UUID, partitionIndex: -1 }, plan.message ?? "");
       return refused;
     }
     this.#plan = plan;
@@ -243,7 +242,12 @@ function* blockingOnMinIsr(view: MetadataView, selection: Selection): Steps<void
     if (!("partition" in at)) continue;
     const { isr, replicas, addingReplicas } = at.partition;
     if (isr.length >= replicas.length - addingReplicas.length) continue;
-    if (isr.length < configuredMinIsr(view, at.topicId)) selection.block(at, BELOW_MIN_ISR);
+    if (isr.length >= configuredMinIsr(view, at.topicId)) continue;
+    const reasons =
+      at.partition.leader === NO_LEADER
+        ? leaderlessReason(view, at.partition)
+        : lagReasons(view, at.partition, without(replicas, isr));
+    selection.block(at, `${BELOW_MIN_ISR} ${reasons}`);
   }
 }
 
@@ -256,6 +260,6 @@ function* blockingOnRemovals(
   for (const at of view.searchMarked("reassigning")) {
     yield;
     if ("partition" in at && at.partition.removingReplicas.some((id) => brokerIds.includes(id)))
-      selection.block(at, FOREIGN_REASSIGNMENT);
+      selection.block(at, foreignReason(view, at.partition));
   }
 }

@@ -7,16 +7,42 @@ import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import { effectiveTopicConfig } from "../configs/effective-config.ts";
-import { type MetadataView, NO_LEADER, type PartitionAt } from "../model/metadata-view.ts";
+import {
+  type MetadataView,
+  NO_LEADER,
+  type PartitionAt,
+  type PartitionPosition,
+} from "../model/metadata-view.ts";
+import { isExtendable } from "../model/operation-state.ts";
 import { searchIncompleteIsrs } from "../partitions/min-isr.ts";
+import { brokersText, destinationObstacles } from "../partitions/obstacles.ts";
 import { MAX_REPLICATION_FACTOR } from "../partitions/placement.ts";
 import { Cost, Effort } from "./effort.ts";
 import { GoalRules, isInScope } from "./goal-rules.ts";
 import type { Goal, PlanOptions, Risk } from "./plan.ts";
-import { brokers } from "./plan-warnings.ts";
 import { finalReplicas, isClosedToReplicas } from "./rack-spread.ts";
 import { Role } from "./replica-table.ts";
 import { RiskCheck } from "./risks.ts";
+
+/** A refusal because of one partition. Its message lacks the topic, which the caller may not be allowed to see. */
+export class PartitionRefusal extends Refusal {
+  readonly at: PartitionPosition & { readonly topic: string };
+
+  constructor(errorCode: number, message: string, at: PartitionRefusal["at"]) {
+    super(errorCode, message);
+    this.at = at;
+  }
+}
+
+/** Adds the partition to the message of a refusal, if it has one whose topic the caller may describe. */
+export function namingPartition(
+  refusal: Refusal,
+  mayDescribe: (topic: string) => boolean,
+): Refusal {
+  if (!(refusal instanceof PartitionRefusal && mayDescribe(refusal.at.topic))) return refusal;
+  const { errorCode, message, at } = refusal;
+  return new Refusal(errorCode, `Cannot move ${at.topic}/${at.partitionIndex}. ${message}`);
+}
 
 /** Error codes: INVALID_REQUEST, BROKER_ID_NOT_REGISTERED, UNKNOWN_TOPIC_ID, INVALID_REPLICATION_FACTOR (also for too few brokers). */
 export function* checkGoal(
@@ -34,19 +60,19 @@ export function* checkGoal(
   if (goal.kind !== "rebalance") return yield* checkPartitions(view, rules);
   // A rebalance skips the partitions that it would interrupt, and each of its moves keeps or improves the spread over the racks.
   if (rules.receiverIds.length > 0) return mixedRacks(rules);
-  return new Refusal(
-    ErrorCode.INVALID_REQUEST,
-    "No broker can take replicas. Start the brokers first.",
-  );
+  const reasons = unusedBrokerReasons(view, rules) || "Start the brokers first.";
+  return new Refusal(ErrorCode.INVALID_REQUEST, `No broker can take replicas. ${reasons}`);
 }
 
 function* checkBrokers(view: MetadataView, { goal, leavingIds }: GoalRules): Steps<Refusal | null> {
   if (goal.kind === "decommission" && leavingIds.size === 0) {
     return new Refusal(ErrorCode.INVALID_REQUEST, "Name at least one broker to decommission.");
   }
+  const last = view.operation();
+  const involved = isExtendable(last) ? [...last.brokerIds, ...last.destinationIds] : [];
   for (const brokerId of leavingIds) {
     yield;
-    if (view.broker(brokerId) !== null) continue;
+    if (view.broker(brokerId) !== null || involved.includes(brokerId)) continue;
     const [first] = view.partitionsOfBroker(brokerId);
     const message = `Broker ${brokerId} is not registered and has no replicas.`;
     if (first === undefined) return new Refusal(ErrorCode.BROKER_ID_NOT_REGISTERED, message);
@@ -57,10 +83,11 @@ function* checkBrokers(view: MetadataView, { goal, leavingIds }: GoalRules): Ste
     const start = `Broker ${brokerId} cannot be a destination, because it is`;
     if (broker === null)
       return new Refusal(ErrorCode.BROKER_ID_NOT_REGISTERED, `${start} not registered.`);
-    if (!leavingIds.has(brokerId) && !isClosedToReplicas(view, broker)) continue;
-    const isLeaving = leavingIds.has(brokerId) || view.leavingBrokerIds().includes(brokerId);
-    const state = isLeaving ? "decommissioned" : "cordoned";
-    return new Refusal(ErrorCode.INVALID_REQUEST, `${start} ${state}.`);
+    if (leavingIds.has(brokerId))
+      return new Refusal(ErrorCode.INVALID_REQUEST, `${start} decommissioned.`);
+    if (!isClosedToReplicas(view, broker)) continue;
+    const message = `Broker ${brokerId} cannot be a destination. ${destinationObstacles(view, [brokerId])}`;
+    return new Refusal(ErrorCode.INVALID_REQUEST, message);
   }
   return null;
 }
@@ -107,7 +134,7 @@ function* checkPartitions(view: MetadataView, rules: GoalRules): Steps<Risk[] | 
         : rules.receiverIds.filter((id) => !from.includes(id));
     const kept = from.filter((_, i) => roles[i] === Role.STAYS);
     const to = check.racks.spread(kept, candidates, size);
-    if (to.length < size && size >= from.length) return shortage(size, to.length);
+    if (to.length < size && size >= from.length) return shortage(view, rules, at, to.length);
     // The other partitions are blocked. The executor checks their moves when they can start.
     if (partition.leader !== NO_LEADER && to.length === size)
       check.add({ topicId, partitionIndex, from, to });
@@ -142,21 +169,40 @@ function rackAdvice(view: MetadataView, rules: GoalRules): string {
     .map(({ brokerId }) => brokerId)
     .filter((id) => !rules.isDestination(id));
   if (unusedIds.length > 0)
-    return `The plan cannot use ${brokers(unusedIds)} now. Wait until all brokers are active and in sync, or name the destinations with --to, so that the moves wait for them.`;
+    return `The plan cannot use ${brokersText(unusedIds)} now. Wait until all brokers are active and in sync, or name the destinations with --to, so that the moves wait for them. ${destinationObstacles(view, unusedIds)}`;
   return "To avoid that, each of their racks needs a broker that can keep or get a replica.";
 }
 
 function mixedRacks({ destinations }: GoalRules): Risk[] {
   const ids = destinations.filter(({ rack }) => rack === null).map(({ brokerId }) => brokerId);
   if (ids.length === 0 || ids.length === destinations.length) return [];
-  const message = `broker.rack is not set on ${brokers(ids)}, but on the others. The plan treats all brokers without a rack as one rack, which can overload the others. To avoid that, set broker.rack on all brokers.`;
+  const message = `broker.rack is not set on ${brokersText(ids)}, but on the others. The plan treats all brokers without a rack as one rack, which can overload the others. To avoid that, set broker.rack on all brokers.`;
   return [{ risk: "mixed-racks", message, partitionCount: 0, partitions: [] }];
 }
 
-function shortage(needed: number, available: number): Refusal {
-  return invalidFactor(
-    `Too few brokers: a partition with replication factor ${needed} would have only ${available} to choose from. Add or start brokers, or use a lower replication factor.`,
-  );
+function shortage(
+  view: MetadataView,
+  rules: GoalRules,
+  { topicId, partitionIndex, partition }: PartitionAt,
+  available: number,
+): Refusal {
+  const isLimited = rules.receiverIds.length < rules.destinations.length;
+  const lower = `, or lower the factor with \`quorate topic alter <topic> --replication-factor ${available} --execute\``;
+  const sentences = [
+    `Too few brokers: a partition with replication factor ${rules.sizeOf(partition)} would have only ${available} to choose from.`,
+    unusedBrokerReasons(view, rules),
+    `${isLimited ? "Name more brokers with --to" : "Add brokers"}${available > 0 ? lower : ""}.`,
+  ];
+  const at = { topicId, partitionIndex, topic: view.topicById(topicId)?.name ?? "" };
+  const message = sentences.filter(Boolean).join(" ");
+  return new PartitionRefusal(ErrorCode.INVALID_REPLICATION_FACTOR, message, at);
+}
+
+/** Why the registered brokers that are neither leaving nor destinations get no replicas. */
+function unusedBrokerReasons(view: MetadataView, rules: GoalRules): string {
+  const ids = view.brokers().map(({ brokerId }) => brokerId);
+  const unusedIds = ids.filter((id) => !rules.isDestination(id) && !rules.leavingIds.has(id));
+  return destinationObstacles(view, unusedIds);
 }
 
 function invalidFactor(message: string): Refusal {

@@ -85,7 +85,7 @@ const start = route({
   client: null,
   summary: "Start an operation",
   description:
-    "The goal decommission takes broker_ids, replication-factor takes topic_name and replication_factor, and assignments takes assignments. The goal repair replaces the replicas on failed disks. Refused during another operation, with a risk that is not accepted, and in a quorum with Apache controllers.",
+    "The goal decommission takes broker_ids, replication-factor takes topic_name and replication_factor, and assignments takes assignments. The goal repair replaces the replicas on failed disks. A decommission during another one extends that operation, which keeps its id, its brokers and the options that the request omits. Otherwise refused during another operation, with a risk that is not accepted, and in a quorum with Apache controllers.",
   noIdempotencyReason: "a request with an operation_id is safe to repeat.",
   body: fields({
     goal: oneOf(GOALS),
