@@ -68,6 +68,8 @@ quorate broker maintenance enable 12 --wait
 quorate broker maintenance disable 12 --wait
 quorate broker unregister 13
 quorate rebalance --execute --rate 100MiB
+quorate rebalance --by size --command-config client.properties
+quorate rebalance --sizes sizes.json --disk-size 2TB
 quorate rebalance --save plan.json
 quorate rebalance --topics orders,payments --to 14,15
 quorate reassignment list

@@ -38,8 +38,7 @@ export function findingLines(plan: KafkaReassignmentPlan): string[] {
     ...(plan.skipped_count === 0
       ? []
       : [`Skipped partitions    ${partitionList(plan.skipped_count, plan.skipped_partitions)}`]),
-    "",
-    ...plan.warnings,
+    ...(plan.warnings.length === 0 ? [] : ["", ...plan.warnings]),
     ...plan.risks.flatMap(({ risk, message, partition_count: count, partitions }) => [
       "",
       `Risk ${risk}: ${message}`,

@@ -18,6 +18,8 @@ const CONFIGS = { "min.insync.replicas": String(MIN_ISR) };
 /** About 6 MB. At `SLOW` a partition with a sixth of it needs a quarter of an hour. */
 const BULK = { count: 6000, prefix: "x".repeat(1000) };
 const SLOW = "--rate 1KiB";
+/** The brokers share the disk of this machine, which can be fuller than the default limit. */
+const EXECUTE = "--execute --max-disk-percent 100";
 
 /** Resolves with both output streams; rejects unless the exit status is 0. */
 async function run({ quorum }: StockCluster, line: string): Promise<string> {
@@ -78,7 +80,7 @@ async function rebalanceWithFailures(cluster: StockCluster): Promise<void> {
   await cluster.session.createTopic("doomed", { partitions: 6, replicationFactor: 3 });
   await cluster.session.produce("doomed", BULK);
   await Promise.all([cluster.addBroker(NEW), cluster.addBroker(OLD)]);
-  await run(cluster, `rebalance --execute ${SLOW}`);
+  await run(cluster, `rebalance ${EXECUTE} ${SLOW}`);
   const move = await until(cluster, "the topic moves", ({ moves }) =>
     moves.find(({ topic_name }) => topic_name === "doomed"),
   );
@@ -104,13 +106,13 @@ async function rebalanceWithFailures(cluster: StockCluster): Promise<void> {
 }
 
 async function decommissionLiveAndDead(cluster: StockCluster): Promise<void> {
-  expect(await run(cluster, "broker decommission 11 --execute --wait")).toContain(
+  expect(await run(cluster, `broker decommission 11 ${EXECUTE} --wait`)).toContain(
     "Broker 11 is empty and safe to stop.",
   );
   await cluster.broker(11).stop();
   await cluster.broker(12).kill();
   await cluster.until("broker 12 is fenced", (image) => image.outOfSync(12) > 0);
-  await run(cluster, "broker decommission 12 --execute --wait");
+  await run(cluster, `broker decommission 12 ${EXECUTE} --wait`);
   expect(await replicaCounts(cluster)).toEqual([0, 0, 17, 17, 17]);
   await cluster.untilInSync();
 }
@@ -124,7 +126,7 @@ async function cancelMoveThatBlocksProducers(cluster: StockCluster): Promise<voi
   await session.createTopic("single", { partitions: 1, replicationFactor: 1, configs: CONFIGS });
   await session.produce("single", BULK);
   expect(
-    await run(cluster, `topic alter single --replication-factor 2 --execute ${SLOW}`),
+    await run(cluster, `topic alter single --replication-factor 2 ${EXECUTE} ${SLOW}`),
   ).toContain("refuses writes with acks=all");
   await expect.poll(error).toContain("NotEnoughReplicas");
   await run(cluster, "reassignment cancel");
@@ -151,7 +153,7 @@ test.each(["machines", "miniflare"] as const)(
     const load = session.produceLoad("orders", { prefix, intervalMs: 200 });
 
     await rebalanceWithFailures(cluster);
-    await run(cluster, "topic alter orders --replication-factor 3 --execute --wait");
+    await run(cluster, `topic alter orders --replication-factor 3 ${EXECUTE} --wait`);
     expect(await run(cluster, "why orders 0")).toContain(
       "the change of topic orders to replication factor 3",
     );

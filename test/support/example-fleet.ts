@@ -276,9 +276,9 @@ export async function liveWholeLife(
   await untilHealthy();
 
   await fleet.start(104);
-  await fleet.shell("quorate rebalance --execute --wait");
+  await fleet.shell("quorate rebalance --execute --wait --accept unknown-sizes");
   expect(fleet.logFiles(104)).toHaveLength(2);
-  await fleet.shell("quorate broker decommission 101 --execute --wait");
+  await fleet.shell("quorate broker decommission 101 --execute --wait --accept unknown-sizes");
   await expect.poll(() => fleet.logFiles(101), PATIENCE).toEqual([]);
   await fleet.stop(101, "SIGTERM");
   await client.brokers.unregister(101);

@@ -203,16 +203,16 @@ test("a plan of quorate follow is saved, and the cluster itself executes it", as
   await json(`broker ok-to-stop 13 --url ${url}`);
   await following.stop();
 
-  await json("rebalance --execute --rate 1KiB");
+  await json("rebalance --execute --rate 1KiB --accept unknown-sizes");
   expect(await json("reassignment pause")).toMatchObject([{ state: "paused" }]);
   expect(await json("reassignment rate 2KiB")).toMatchObject([{ rate_bytes_per_second: 2048 }]);
   expect(await json("reassignment resume")).toMatchObject([{ state: "running" }]);
   await json("reassignment cancel");
   expect(await json("reassignment list --wait", [2])).toMatchObject([{ state: "cancelled" }]);
 
-  expect(await json("reassignment apply plan --execute --wait")).toMatchObject([
-    { state: "completed" },
-  ]);
+  expect(
+    await json("reassignment apply plan --execute --wait --accept unknown-sizes"),
+  ).toMatchObject([{ state: "completed" }]);
   expect(await client.brokers.listReplicas(13).all()).toEqual([]);
   expect(await json("reassignment export")).toMatchObject([
     { version: 1, partitions: { length: 21 } },

@@ -3,6 +3,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { setJson } from "../../../../cli/command/output.ts";
 import { freePorts } from "../../../../host/ports.ts";
 import { testFolder } from "../../../support/command.ts";
 import { RestartCluster } from "../restart-cluster.ts";
@@ -46,9 +47,12 @@ async function start(topics: Record<string, number[]>, properties = {}) {
 }
 
 async function movesOf(cluster: RestartCluster, line: string): Promise<string[]> {
-  const [, json] = await cluster.command(`${line} --json`);
+  const [, json] = await cluster.command(`${line} --json`).finally(() => setJson(false));
   const { data } = JSON.parse(String(json));
-  return data.map((move: Record<string, unknown>) => `${move.topic_name}/${move.partition_id} ${move.to_replicas}`);
+  return data.map(
+    (move: Record<string, unknown>) =>
+      `${move.topic_name}/${move.partition_id} ${move.to_replicas}`,
+  );
 }
 
 test("a rebalance by size shows the disks, runs, and leaves nothing for a second plan", async () => {
@@ -65,11 +69,19 @@ test("a rebalance by size shows the disks, runs, and leaves nothing for a second
     "Duration              at least 13 min at 50 MiB/s per broker",
   ]);
   await catchUp();
-  expect(await operation()).toMatchObject({ goal: "rebalance", state: "completed", finished_moves: 2 });
+  expect(await operation()).toMatchObject({
+    goal: "rebalance",
+    state: "completed",
+    finished_moves: 2,
+  });
 
-  await expect(cluster.command(`rebalance --by size ${sizes} --execute`)).rejects.toThrow("Nothing was changed.");
+  await expect(cluster.command(`rebalance --by size ${sizes} --execute`)).rejects.toThrow(
+    "Nothing was changed.",
+  );
   await writeSizes();
-  expect((await cluster.command(`rebalance --by size ${sizes}`)).at(-1)).toBe("No partition needs to change.");
+  expect((await cluster.command(`rebalance --by size ${sizes}`)).at(-1)).toBe(
+    "No partition needs to change.",
+  );
 });
 
 test("a rebalance by size keeps to its scope and to the limit, and skips topics below the default min ISR", async () => {
@@ -79,7 +91,9 @@ test("a rebalance by size keeps to its scope and to the limit, and skips topics 
   const plan = (options: string) => movesOf(cluster, `rebalance --by size ${sizes} ${options}`);
   expect(await plan("--topics a,single --to 12")).toEqual(["a/0 12", "a/1 12"]);
   expect(await plan("--exclude-topics a --to 13 --max-disk-percent 15")).toEqual(["b/0 13"]);
-  await expect(plan("--to 14")).rejects.toThrow("--to names broker 14, but only brokers 11, 12, 13");
+  await expect(plan("--to 14")).rejects.toThrow(
+    "--to names broker 14, but only brokers 11, 12, 13",
+  );
 });
 
 test("without sizes nothing starts until the printed option accepts that", async () => {
@@ -99,9 +113,9 @@ test("without sizes nothing starts until the printed option accepts that", async
     status: 65,
     message: expect.stringContaining("add `--accept unknown-sizes`. Nothing was changed."),
   });
-  await expect(cluster.command("rebalance --by size --execute --accept unknown-sizes")).rejects.toThrow(
-    "--by size needs the sizes",
-  );
+  await expect(
+    cluster.command("rebalance --by size --execute --accept unknown-sizes"),
+  ).rejects.toThrow("--by size needs the sizes");
   expect(await operation()).toBeNull();
   await cluster.command("broker decommission 11 --execute --accept unknown-sizes");
   expect(await operation()).toMatchObject({ state: "running" });
@@ -111,9 +125,13 @@ test("a file of assignments and a higher replication factor are checked too", as
   const { cluster, sizes, path, operation } = await start({ t: [90] });
   writeFileSync(`${path}.plan`, '{"partitions":[{"topic":"t","partition":0,"replicas":[12]}]}');
   for (const line of [`reassignment apply ${path}.plan`, "topic alter t --replication-factor 2"])
-    await expect(cluster.command(`${line} ${sizes} --execute`)).rejects.toThrow("would fill a disk");
+    await expect(cluster.command(`${line} ${sizes} --execute`)).rejects.toThrow(
+      "would fill a disk",
+    );
   writeFileSync(path, "Querying brokers for log directories information\n");
-  await expect(cluster.command(`broker decommission 11 ${sizes} --execute`)).rejects.toThrow("It has no JSON");
+  await expect(cluster.command(`broker decommission 11 ${sizes} --execute`)).rejects.toThrow(
+    "It has no JSON",
+  );
   expect(await operation()).toBeNull();
 });
 
@@ -121,7 +139,11 @@ test("a partition that was blocked during the check moves when the printed comma
   const { cluster, sizes, catchUp, operation, writeSizes } = await start({ t: [10] });
   const broker_epoch = cluster.running.get(11)!;
   cluster.running.delete(11);
-  await cluster.client.brokers.heartbeat(11, { broker_epoch, current_metadata_offset: 0, want_fence: true });
+  await cluster.client.brokers.heartbeat(11, {
+    broker_epoch,
+    current_metadata_offset: 0,
+    want_fence: true,
+  });
   await cluster.command(`broker decommission 11 ${sizes} --execute`);
   cluster.running.set(11, broker_epoch);
   await cluster.run(2);
@@ -136,8 +158,15 @@ test("a partition that was blocked during the check moves when the printed comma
 });
 
 test("a plan with more than 10,000 partitions is checked and started as a whole", async () => {
-  const { cluster, sizes, operation } = await start({ a: Array(5500).fill(0), b: Array(5500).fill(0) });
+  const { cluster, sizes, operation } = await start({
+    a: Array(5500).fill(0),
+    b: Array(5500).fill(0),
+  });
   await cluster.command(`broker decommission 11 --to 13 ${sizes} --execute`);
   await cluster.run(4);
-  expect(await operation()).toMatchObject({ remaining_moves: 11_000, moves: { length: 5 }, blocked_count: 0 });
+  expect(await operation()).toMatchObject({
+    remaining_moves: 11_000,
+    moves: { length: 5 },
+    blocked_count: 0,
+  });
 });

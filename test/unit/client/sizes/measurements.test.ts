@@ -30,7 +30,10 @@ function check(logDirs: LogDirs, moves: Move[], started: Move[] = []) {
 }
 
 test("the peak of an exchange has both replicas, and the busiest broker sets the duration", () => {
-  const result = check(brokers({ 0: 50, 2: 10 }, { 1: 30 }), [move(0, [1], [2]), move(1, [2], [1])]);
+  const result = check(brokers({ 0: 50, 2: 10 }, { 1: 30 }), [
+    move(0, [1], [2]),
+    move(1, [2], [1]),
+  ]);
   expect(result).toMatchObject({ copied_bytes: 80, min_duration_ms: 5000, full_broker_ids: [1] });
   expect(result.brokers.map(Object.values)).toEqual([
     [1, 60, 40, 60, 90, 40],
@@ -52,7 +55,10 @@ test("the peak includes what a replica that is out of sync has yet to copy", () 
 
 test("a dead broker needs no report unless it is a destination, or has the only replica", () => {
   const logDirs = brokers({ 0: 10 }, {});
-  expect(check(logDirs, [move(0, [9, 1], [2, 1])])).toMatchObject({ copied_bytes: 10, unchecked: [] });
+  expect(check(logDirs, [move(0, [9, 1], [2, 1])])).toMatchObject({
+    copied_bytes: 10,
+    unchecked: [],
+  });
   expect(check(logDirs, [move(0, [1], [9]), move(1, [9], [2])]).unchecked).toEqual([
     "No broker has reported the size of t/1.",
     "The plan copies to broker 9 without a report of the disks.",

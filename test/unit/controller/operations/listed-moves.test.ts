@@ -8,18 +8,25 @@ const REBALANCE = { kind: "rebalance" } as const;
 const ID = { operationId: "OperationAAAAAAAAAAAAA" };
 
 function listOf(replicas: readonly number[][], first = 0, topic = "orders") {
-  const assignments = replicas.map((ids, i) => ({ topic, partitionIndex: first + i, replicas: ids }));
+  const assignments = replicas.map((ids, i) => ({
+    topic,
+    partitionIndex: first + i,
+    replicas: ids,
+  }));
   return { assignments, maxMovesPerBroker: 1 };
 }
 
-test.each([DRAIN, REBALANCE])("the next active controller continues the listed moves of a $kind", (goal) => {
-  const moving = new MovingCluster(times(3, [11]), formatted(3));
-  moving.start(goal, listOf(times(3, [14])));
-  moving.cluster.kill(moving.cluster.leader());
-  moving.catchUp();
-  expect([moving.status.state, moving.replicas()]).toEqual(["completed", times(3, [14])]);
-  expect(moving.view.operationTargets(0)).toEqual([]);
-});
+test.each([DRAIN, REBALANCE])(
+  "the next active controller continues the listed moves of a $kind",
+  (goal) => {
+    const moving = new MovingCluster(times(3, [11]), formatted(3));
+    moving.start(goal, listOf(times(3, [14])));
+    moving.cluster.kill(moving.cluster.leader());
+    moving.catchUp();
+    expect([moving.status.state, moving.replicas()]).toEqual(["completed", times(3, [14])]);
+    expect(moving.view.operationTargets(0)).toEqual([]);
+  },
+);
 
 test.each([
   [DRAIN, [14], "Repeat the command of the decommission."],
@@ -28,14 +35,20 @@ test.each([
     [11, 14],
     "Run `quorate reassignment cancel`, and repeat the command of the operation.",
   ],
-])("a copy that the list lacks neither starts nor lets the operation end (%j)", (goal, replicas, remedy) => {
-  const moving = new MovingCluster(times(2, [11]));
-  moving.start(goal, listOf([replicas]));
-  moving.catchUp();
-  expect(moving.replicas()).toEqual([replicas, [11]]);
-  const reason = `The partition has to move, but the checked plan lacks it. ${remedy}`;
-  expect(moving.status).toMatchObject({ state: "running", blockers: [{ partitionIndex: 1, reason }] });
-});
+])(
+  "a copy that the list lacks neither starts nor lets the operation end (%j)",
+  (goal, replicas, remedy) => {
+    const moving = new MovingCluster(times(2, [11]));
+    moving.start(goal, listOf([replicas]));
+    moving.catchUp();
+    expect(moving.replicas()).toEqual([replicas, [11]]);
+    const reason = `The partition has to move, but the checked plan lacks it. ${remedy}`;
+    expect(moving.status).toMatchObject({
+      state: "running",
+      blockers: [{ partitionIndex: 1, reason }],
+    });
+  },
+);
 
 test("no move starts before the last part of a list, and a repeated part changes no target", () => {
   const moving = new MovingCluster(times(2, [11]), formatted(3));
@@ -43,7 +56,9 @@ test("no move starts before the last part of a list, and a repeated part changes
   moving.cluster.kill(moving.cluster.leader());
   moving.start(DRAIN, { ...ID, ...listOf([[13]]), hasMore: true });
   expect(moving.replicas()).toEqual(times(2, [11]));
-  expect(moving.status.blockers[0]?.reason).toMatch(/^The operation waits for the rest of its list/);
+  expect(moving.status.blockers[0]?.reason).toMatch(
+    /^The operation waits for the rest of its list/,
+  );
   for (const id of [14, 15]) moving.start(DRAIN, { ...ID, ...listOf([[id]], 1) });
   moving.catchUp();
   expect([moving.status.state, moving.replicas()]).toEqual(["completed", [[12], [14]]]);
@@ -71,7 +86,10 @@ test("an extension replaces the list of a decommission, also where a destination
 
 test("a listed rebalance skips a deleted topic, and keeps a factor that another client has raised", () => {
   const moving = new MovingCluster(times(2, [11]));
-  const assignments = [...listOf([[12]], 0, "deleted").assignments, ...listOf(times(2, [12])).assignments];
+  const assignments = [
+    ...listOf([[12]], 0, "deleted").assignments,
+    ...listOf(times(2, [12])).assignments,
+  ];
   moving.start(REBALANCE, { assignments, maxMovesPerBroker: 1 });
   moving.reassign(1, [11, 13]);
   moving.catchUp();
@@ -84,5 +102,7 @@ test("a listed rebalance names a move that has become an outage", () => {
   moving.configure("orders", "min.insync.replicas", "2");
   moving.catchUp();
   expect(moving.replicas()).toEqual([[12], [11]]);
-  expect(moving.status.blockers).toMatchObject([{ partitionIndex: 1, reason: expect.stringContaining("--accept outage") }]);
+  expect(moving.status.blockers).toMatchObject([
+    { partitionIndex: 1, reason: expect.stringContaining("--accept outage") },
+  ]);
 });
