@@ -32,7 +32,8 @@ test.each(Object.keys(SHAPES).flatMap((shape) => [3, 2].map((factor) => [shape, 
       return [0.5, 0.9, 1].map((part) => Number(values[Math.ceil(part * ROUNDS) - 1]!.toFixed(3)));
     };
     const [fullest, copied] = [quantiles("fullest"), quantiles("copied")];
-    if (process.env.QUORATE_ROUNDS) console.log(shape, replicationFactor, { fullest, copied });
+    if (process.env.QUORATE_ROUNDS)
+      process.stdout.write(`${JSON.stringify({ shape, replicationFactor, fullest, copied })}\n`);
     expect(fullest[1]).toBeLessThanOrEqual(1.05);
     expect(copied[1]).toBeLessThanOrEqual(1.2);
   },

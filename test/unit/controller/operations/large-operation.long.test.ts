@@ -2,6 +2,7 @@
 
 import { expect, onTestFinished, test } from "vitest";
 import { DEFAULT_UNITS } from "../../../../src/base/work-budget.ts";
+import type { RequestedChange } from "../../../../src/controller/api/operations.ts";
 import { LargeCluster } from "../../../harness/controller/large-cluster.ts";
 import { markedPartitions } from "../../../support/marked-partitions.ts";
 import { creation } from "../kafka/requests.ts";
@@ -37,4 +38,39 @@ test("a decommission keeps each event within the work budget, and other changes 
   expect(mostMoves).toBe(15);
   expect(work).toBeLessThanOrEqual(DEFAULT_UNITS + MAX_STEP);
   expect(largestBatchBytes).toBeLessThan(65_536);
+});
+
+test("a list of 200,000 moves is stored, read and deleted within the work budget", () => {
+  const cluster = new LargeCluster({ brokers: 100, properties: LONG_SESSIONS });
+  onTestFinished(() => cluster.close());
+  cluster.create(2000, 100);
+  const view = cluster.view();
+  const all = view.topics("", 2000).flatMap(({ name: topic, topicId }) =>
+    [...view.partitions(topicId)].map(({ partitionIndex, partition: { replicas } }) => {
+      const added = [1, 2, 3, 4].filter((id) => !replicas.includes(id)).slice(0, 1);
+      return { topic, partitionIndex, replicas: [...replicas.slice(1), ...added] };
+    }),
+  );
+  const operation = () => cluster.view().operation()!;
+  const send = (change: RequestedChange) =>
+    expect(cluster.api({ kind: "change-operation", sender: null, change })).toMatchObject({
+      kind: "operation-changed",
+    });
+  const { work } = cluster.measure(() => {
+    for (let first = 0; first < all.length; first += 2048)
+      send({
+        what: "start",
+        operationId: "OperationAAAAAAAAAAAAA",
+        goal: { kind: "rebalance" },
+        accept: ["rack-spread"],
+        assignments: all.slice(first, first + 2048),
+        hasMore: first + 2048 < all.length,
+      });
+    while (operation().moves.length === 0) cluster.run(200, []);
+    expect(operation().waitingMoves + operation().moves.length).toBe(200_000);
+    send({ what: "cancel" });
+    while (operation().state !== "cancelled") cluster.run(200, []);
+  });
+  expect(cluster.view().operationTargets(0)).toEqual([]);
+  expect(work).toBeLessThanOrEqual(DEFAULT_UNITS + MAX_STEP);
 });
