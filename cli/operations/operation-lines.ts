@@ -3,6 +3,7 @@
 import type { KafkaOperation, KafkaReassignmentPlan } from "../../client/quorate-client.ts";
 import {
   hasEnded,
+  operationPace,
   operationProgress,
   operationTitle,
   rateText,
@@ -27,11 +28,17 @@ export function planLines(plan: KafkaReassignmentPlan): string[] {
     `Rack violations       ${changeText(plan.rack_violations_before, plan.rack_violations_after)}`,
     `Blocked partitions    ${grouped(plan.blocked_count)}`,
     ...blockerLines(plan),
+    ...findingLines(plan),
+  ];
+}
+
+/** The skipped partitions, the warnings and the risks. */
+export function findingLines(plan: KafkaReassignmentPlan): string[] {
+  return [
     ...(plan.skipped_count === 0
       ? []
       : [`Skipped partitions    ${partitionList(plan.skipped_count, plan.skipped_partitions)}`]),
-    "",
-    ...plan.warnings,
+    ...(plan.warnings.length === 0 ? [] : ["", ...plan.warnings]),
     ...plan.risks.flatMap(({ risk, message, partition_count: count, partitions }) => [
       "",
       `Risk ${risk}: ${message}`,
@@ -54,9 +61,10 @@ function partitionList(
 
 export function operationLines(operation: KafkaOperation): string[] {
   const { state, leaving_broker_ids: leavingIds } = operation;
+  const pace = operationPace(operation);
   return [
     `Operation  ${operationTitle(operation)}`,
-    `State      ${state}${operation.is_stalled ? ", stalled" : ""}`,
+    `State      ${state}${pace === null ? "" : `, ${pace}`}`,
     `Started    ${new Date(operation.started_timestamp_ms).toISOString()} by ${operation.principal}`,
     `Progress   ${operationProgress(operation)}`,
     ...(hasEnded(operation) ? [] : [`Rate       ${rateText(operation.rate_bytes_per_second)}`]),
@@ -68,8 +76,10 @@ export function operationLines(operation: KafkaOperation): string[] {
 /** What keeps an operation from finishing. */
 export function obstacleLines(operation: KafkaOperation): string[] {
   const stalled = operation.moves.filter(({ stall_reason }) => stall_reason !== null);
+  const slow = operation.moves.filter(({ slow_reason }) => slow_reason !== null);
   const lines = [
     ...stalled.map((move) => `Stalled${placeOf(move)}: ${move.stall_reason}`),
+    ...slow.map((move) => `Slow${placeOf(move)}: ${move.slow_reason}`),
     ...blockerLines(operation),
   ];
   if (operation.state !== "paused") return lines;

@@ -26,13 +26,23 @@ export function operationProgress(operation: KafkaOperation): string {
   return `${grouped(finished)} of ${counted(finished + remaining, "move")} finished`;
 }
 
+/** "stalled" if a move has a known obstacle, otherwise "slow" if one is only old. */
+export function operationPace({ is_stalled, moves }: KafkaOperation): "stalled" | "slow" | null {
+  if (is_stalled) return "stalled";
+  return moves.some(({ slow_reason }) => slow_reason !== null) ? "slow" : null;
+}
+
 export function hasEnded({ state }: KafkaOperation): boolean {
   return state === "completed" || state === "cancelled";
 }
 
 /** "50 MiB/s per broker"; "unlimited" for 0. */
 export function rateText(bytesPerSecond: number): string {
-  if (bytesPerSecond === 0) return "unlimited";
-  const [size, unit] = SIZE_UNITS.find(([bytes]) => bytesPerSecond >= bytes) ?? [1, "B"];
-  return `${Math.round((10 * bytesPerSecond) / size) / 10} ${unit}/s per broker`;
+  return bytesPerSecond === 0 ? "unlimited" : `${sizeText(bytesPerSecond)}/s per broker`;
+}
+
+/** "1.5 GiB". */
+export function sizeText(bytes: number): string {
+  const [size, unit] = SIZE_UNITS.find(([least]) => bytes >= least) ?? [1, "B"];
+  return `${Math.round((10 * bytes) / size) / 10} ${unit}`;
 }

@@ -24,6 +24,7 @@ export const OWN_RECORDS_OF_EACH_TYPE: readonly ExtensionRecord[] = [
     version: 0,
     data: {
       operationId: "OperationAAAAAAAAAAAAA",
+      requestId: "ExtensionAAAAAAAAAAAAA",
       kind: "decommission",
       description: "the decommission of broker 3",
       brokerIds: [3],
@@ -34,6 +35,7 @@ export const OWN_RECORDS_OF_EACH_TYPE: readonly ExtensionRecord[] = [
       toBrokerIds: [1],
       acceptedRisks: ["outage"],
       targetPages: 1,
+      awaitsTargets: true,
       principal: "User:alice",
       startedMs: 1_700_000_000_000,
       endedMs: -1,

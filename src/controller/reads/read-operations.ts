@@ -6,10 +6,12 @@ import { mapSteps, type Steps } from "../../base/steps.ts";
 import type { InputOf } from "../../limits/call-input.ts";
 import { AclOperation } from "../../protocol/acl-vocabulary.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
+import { extendedGoal } from "../../state/operations/extension.ts";
 import {
   describeOperation,
   type OperationStatus,
 } from "../../state/operations/operation-status.ts";
+import { namingPartition } from "../../state/planning/check-goal.ts";
 import type { Goal, Plan } from "../../state/planning/plan.ts";
 import { PAGE } from "../api/api.ts";
 import {
@@ -58,7 +60,7 @@ export const operationReads = {
   }),
 };
 
-/** Refuses unknown topics. A topic of the scope counts as unknown if the caller may not describe it. */
+/** Refuses unknown topics. A topic of the scope counts as unknown if the caller may not describe it. A decommission includes the one that it would extend. */
 export function* resolvingTopics(
   view: MetadataView,
   goal: PlanGoal,
@@ -75,7 +77,7 @@ export function* resolvingTopics(
     if (!mayDescribe(caller, topic) || view.topicByName(topic) === null) return unknown(topic);
     yield;
   }
-  return goal;
+  return goal.kind === "decommission" ? extendedGoal(view.operation(), goal) : goal;
 }
 
 function* readPlan(
@@ -90,8 +92,10 @@ function* readPlan(
       ? goal
       : yield* plans.get(view, goal, { principal: caller.principal, nowMs });
   if (typeof plan === "string") return { progress: plan };
-  if (plan instanceof Refusal)
-    return { progress: "refused", error: errorName(plan.errorCode), message: plan.message };
+  if (plan instanceof Refusal) {
+    const { errorCode, message } = namingPartition(plan, (topic) => mayDescribe(caller, topic));
+    return { progress: "refused", error: errorName(errorCode), message };
+  }
   const { moveAt: _, blocked, ...numbers } = plan;
   const blockers = yield* mapSteps(blocked, ({ topicName: topic, partitionIndex, message }) => ({
     ...visiblePartition({ topic, partitionIndex }, caller),

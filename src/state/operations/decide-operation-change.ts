@@ -6,14 +6,26 @@ import type { Steps } from "../../base/steps.ts";
 import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
 import { clipMessage, type Decision, responseOnly } from "../model/decision.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
-import { isInProgress, type OperationState, operationRecord } from "../model/operation-state.ts";
-import { checkGoal } from "../planning/check-goal.ts";
+import {
+  isExtendable,
+  isInProgress,
+  type OperationState,
+  operationRecord,
+} from "../model/operation-state.ts";
+import { brokersText } from "../partitions/obstacles.ts";
+import { checkGoal, namingPartition } from "../planning/check-goal.ts";
 import { GoalRules } from "../planning/goal-rules.ts";
 import { RISKS, type RiskName, type Scope } from "../planning/plan.ts";
 import { riskRefusal } from "../planning/risks.ts";
-import { checkingAssignments, findingTargetRisks, targetRecords } from "./assignments.ts";
+import {
+  checkingAssignments,
+  findingTargetRisks,
+  pageCount,
+  targetRecords,
+} from "./assignments.ts";
+import { inheritedState } from "./extension.ts";
 import { MAX_ACTIVE_MOVES, without } from "./move-steps.ts";
-import { APACHE_ADVICE, type OperationGoal } from "./operation.ts";
+import { APACHE_ADVICE, type Assignment, type OperationGoal } from "./operation.ts";
 import { type OperationStatus, statusOf } from "./operation-status.ts";
 
 export const DEFAULT_RATE_BYTES_PER_SECOND = 50 * 2 ** 20;
@@ -23,7 +35,12 @@ interface Start {
   readonly what: "start";
   /** Chosen by the caller, so that a repeated request starts nothing. */
   readonly operationId: Uuid;
+  /** A decommission during another one replaces its goal, so it must be the result of `extendedGoal`. */
   readonly goal: OperationGoal;
+  /** The only moves with which the operation may reach its goal. Without them the controller plans. */
+  readonly assignments?: readonly Assignment[] | undefined;
+  /** Whether a further request with the same id continues the list of assignments. No move starts before the last one. */
+  readonly hasMore?: boolean | undefined;
   readonly accept?: readonly RiskName[] | undefined;
   /** For each broker and direction; 0 for no throttle. */
   readonly rateBytesPerSecond?: number | undefined;
@@ -107,43 +124,76 @@ function* decideStart(
 ): Steps<Decision<OperationStatus | Refusal>> {
   const { goal, operationId } = start;
   const last = view.operation();
-  if (last?.operationId === operationId) return responseOnly(statusOf(last, view, context.timeMs));
-  if (last !== null && isInProgress(last)) {
-    const message = `Another operation (${last.kind}) is ${last.state}. Wait for its end, or cancel it with \`quorate reassignment cancel\`.`;
-    return responseOnly(new Refusal(ErrorCode.REASSIGNMENT_IN_PROGRESS, message));
-  }
-  const targets =
-    goal.kind === "assignments" ? yield* checkingAssignments(goal.partitions, view) : [];
-  if (targets instanceof Refusal) return responseOnly(targets);
-  const risks =
-    goal.kind === "assignments"
-      ? yield* findingTargetRisks(targets, view)
-      : yield* checkGoal(view, goal);
-  if (risks instanceof Refusal) return responseOnly(risks);
+  if (last?.requestId === operationId && last.awaitsTargets && isInProgress(last))
+    return yield* decideTargets(start, last, 0, view, context);
+  if (last?.operationId === operationId || last?.requestId === operationId)
+    return responseOnly(statusOf(last, view, context.timeMs));
+  const extended = goal.kind === "decommission" && isExtendable(last) ? last : null;
+  if (extended === null && last !== null && isInProgress(last)) return responseOnly(busy(last));
+  const risks = goal.kind === "assignments" ? [] : yield* checkGoal(view, goal);
+  if (risks instanceof Refusal) return responseOnly(namingPartition(risks, context.mayDescribe));
   const refusal = riskRefusal(risks, start.accept ?? [], context.mayDescribe);
   if (refusal !== null) return responseOnly(refusal);
-  const pages = targetRecords(targets);
-  const operation = { ...newOperation(start, view, context), targetPages: pages.length };
-  const response = statusOf(operation, view, context.timeMs);
+  const operation = {
+    ...newOperation(start, view, context),
+    ...(extended && inheritedState(extended, start)),
+  };
+  return yield* decideTargets(start, operation, extended?.targetPages ?? 0, view, context);
+}
+
+/** Stores the operation, and appends the assignments of the request to its list. The pages of a replaced list end at `oldPages`. */
+function* decideTargets(
+  { goal, assignments, hasMore = false, accept = [] }: Start,
+  before: OperationState,
+  oldPages: number,
+  view: MetadataView,
+  { mayDescribe, timeMs }: OperationContext,
+): Steps<Decision<OperationStatus | Refusal>> {
+  const isPlan = goal.kind !== "assignments";
+  const list = isPlan ? assignments : goal.partitions;
+  const storedPages = before.targetPages;
+  const targets = yield* checkingAssignments(list ?? [], view, { isPlan, storedPages });
+  if (targets instanceof Refusal) return responseOnly(targets);
+  const refusal = riskRefusal(yield* findingTargetRisks(targets, view), accept, mayDescribe);
+  if (refusal !== null) return responseOnly(refusal);
+  const targetPages = storedPages + (list === undefined ? 0 : pageCount(targets));
+  const operation = { ...before, ...NOT_BLOCKED, targetPages, awaitsTargets: hasMore };
+  const pages = targetRecords(targets, storedPages, Math.max(targetPages, oldPages));
+  const response = statusOf(operation, view, timeMs);
   return { records: [...pages, operationRecord(operation)], atomic: true, response };
+}
+
+function busy({ kind, state, description }: OperationState): Refusal {
+  // The description of a change of the factor has the topic, which the caller may not be allowed to see.
+  const name = kind === "replication-factor" ? "a change of a replication factor" : description;
+  const cancel = "or cancel it with `quorate reassignment cancel`.";
+  const remedy =
+    state === "paused"
+      ? `Continue it with \`quorate reassignment resume\`, ${cancel}`
+      : `Wait for its end with \`quorate reassignment list --wait\`${state === "running" ? `, ${cancel}` : "."}`;
+  const message = `Another operation is ${state}: ${name}. ${remedy}`;
+  return new Refusal(ErrorCode.REASSIGNMENT_IN_PROGRESS, message);
 }
 
 function newOperation(
   { operationId, goal, accept = [], rateBytesPerSecond, maxMovesPerBroker }: Start,
   view: MetadataView,
   { principal, timeMs, epoch }: OperationContext,
-): Omit<OperationState, "targetPages"> {
+): OperationState {
   const brokerIds = goal.kind === "decommission" ? ascending(goal.brokerIds) : [];
   const destinations = goal.kind === "assignments" ? [] : new GoalRules(view, goal).destinations;
   const scope: Scope = goal.kind === "assignments" ? {} : goal;
   const hasFactor = goal.kind === "replication-factor";
   return {
     operationId,
+    requestId: operationId,
     kind: goal.kind,
     description: clipMessage(descriptionOf(goal, view)),
     brokerIds,
     topicId: hasFactor ? goal.topicId : ZERO_UUID,
     replicationFactor: hasFactor ? goal.replicationFactor : 0,
+    targetPages: 0,
+    awaitsTargets: false,
     topics: scope.topics ?? [],
     excludeTopics: scope.excludeTopics ?? [],
     toBrokerIds: ascending(scope.toBrokerIds ?? []),
@@ -169,10 +219,8 @@ function newOperation(
 
 function descriptionOf(goal: OperationGoal, view: MetadataView): string {
   switch (goal.kind) {
-    case "decommission": {
-      const ids = ascending(goal.brokerIds);
-      return `the decommission of ${ids.length === 1 ? "broker" : "brokers"} ${ids.join(", ")}`;
-    }
+    case "decommission":
+      return `the decommission of ${brokersText(ascending(goal.brokerIds))}`;
     case "rebalance":
       return "the rebalance";
     case "repair":
@@ -198,7 +246,7 @@ function changed(
   if (change.what === "rate")
     return { ...operation, rateBytesPerSecond: change.rateBytesPerSecond };
   if (isCancelled) {
-    const message = `Cannot ${change.what} the operation: it is being cancelled. Start a new one after its end.`;
+    const message = `Cannot ${change.what} the operation: it is being cancelled. Wait for its end with \`quorate reassignment list --wait\`, and start a new one.`;
     return new Refusal(ErrorCode.INVALID_REQUEST, message);
   }
   switch (change.what) {

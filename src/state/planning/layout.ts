@@ -14,19 +14,13 @@ import {
   type TopicState,
 } from "../model/metadata-view.ts";
 import { MinIsr } from "../partitions/min-isr.ts";
+import { lagReasons, leaderlessReason } from "../partitions/obstacles.ts";
 import { Counts } from "./distribution.ts";
 import { Cost, type Effort } from "./effort.ts";
 import { countsAsInSync, type GoalRules, isInScope } from "./goal-rules.ts";
-import {
-  type BlockedPartition,
-  LEADERLESS,
-  MAX_LISTED_PARTITIONS,
-  type NamedPartition,
-} from "./plan.ts";
+import { type BlockedPartition, MAX_LISTED_PARTITIONS, type NamedPartition } from "./plan.ts";
 import { finalReplicas, RackRule } from "./rack-spread.ts";
 import { NO_BROKER, ReplicaTable, Role } from "./replica-table.ts";
-
-type Blocker = Pick<BlockedPartition, "reason" | "message">;
 
 /** Decoding a partition from its page, which the store counts only in part. */
 const DECODING_NS = 2000;
@@ -136,8 +130,9 @@ export class Layout {
         this.skipped.push({ topic: name, partitionIndex });
     } else if (blocker !== null && this.#mustChange(partition, size)) {
       this.blockedCount += 1;
-      if (this.blocked.length < MAX_LISTED_PARTITIONS)
-        this.blocked.push({ topicId, topicName: name, partitionIndex, ...blocker });
+      if (this.blocked.length === MAX_LISTED_PARTITIONS) return;
+      const message = blockerMessage(this.#view, partition, size);
+      this.blocked.push({ topicId, topicName: name, partitionIndex, reason: blocker, message });
     }
   }
 
@@ -165,12 +160,15 @@ export function idsOf(brokers: readonly number[], brokerIds: readonly number[]):
   return brokers.map((broker) => present(brokerIds[broker], "each number belongs to a broker"));
 }
 
-function blockerOf(partition: PartitionState, size: number): Blocker | null {
-  if (partition.leader === NO_LEADER) return { reason: "no-leader", message: LEADERLESS };
+function blockerOf(partition: PartitionState, size: number): BlockedPartition["reason"] | null {
+  if (partition.leader === NO_LEADER) return "no-leader";
   const ids = finalReplicas(partition);
   if (size >= ids.length) return null;
-  const lagging = ids.filter((id) => !countsAsInSync(partition, id));
-  if (ids.length - lagging.length >= size) return null;
-  const message = `The ${size} remaining replicas must be in sync, but those on brokers ${lagging.join(", ")} are not. Start these brokers, or wait until they catch up.`;
-  return { reason: "out-of-sync", message };
+  return ids.filter((id) => countsAsInSync(partition, id)).length < size ? "out-of-sync" : null;
+}
+
+function blockerMessage(view: MetadataView, partition: PartitionState, size: number): string {
+  if (partition.leader === NO_LEADER) return leaderlessReason(view, partition);
+  const lagging = finalReplicas(partition).filter((id) => !countsAsInSync(partition, id));
+  return `The ${size} remaining replicas must be in sync. ${lagReasons(view, partition, lagging)}`;
 }

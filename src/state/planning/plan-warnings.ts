@@ -2,6 +2,7 @@
 
 import { SeededSet } from "../../base/seeded-keys.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
+import { brokersText, destinationObstacles } from "../partitions/obstacles.ts";
 import type { Layout } from "./layout.ts";
 import { canReceiveReplicas } from "./rack-spread.ts";
 
@@ -21,29 +22,29 @@ export function planWarnings(view: MetadataView, layout: Layout, findings: Findi
     (id, broker) => !layout.isDestination(broker) && !leavingIds.has(id),
   );
   const receiving = new SeededSet(receiverIds);
-  const awaited = destinations.filter(
-    (one) => receiving.has(one.brokerId) && !canReceiveReplicas(view, one),
-  );
+  const awaited = destinations
+    .filter((one) => receiving.has(one.brokerId) && !canReceiveReplicas(view, one))
+    .map(({ brokerId }) => brokerId);
   const unfinished = layout.brokerIds.filter(
     (id, broker) => leavingIds.has(id) && layout.replicas.after.of(broker) > 0,
   );
   const totals = layout.destinations.map((broker) => layout.replicas.after.of(broker));
   const least = totals.reduce((a, b) => Math.min(a, b), Infinity);
   return [
-    "The plan balances counts. It does not know the sizes of partitions or the free space of brokers.",
+    "The plan balances counts, because the controller does not know the sizes of partitions or the free space of brokers.",
     unavailable.length > 0 &&
-      `No replica moves ${isRebalance ? "to or from" : "to"} ${brokers(unavailable)} (not running, cordoned, in maintenance, decommissioned or with a failed log directory).`,
+      `No replica moves ${isRebalance ? "to or from" : "to"} ${brokersText(unavailable)}. ${destinationObstacles(view, unavailable)}`,
     awaited.length > 0 &&
-      `The moves to ${brokers(awaited.map(({ brokerId }) => brokerId))} wait for the end of a maintenance, a restart or a disk failure. To use only other brokers, name them with --to.`,
+      `The moves to ${brokersText(awaited)} wait until a replica can be created there, unless --to names only other brokers. ${destinationObstacles(view, awaited)}`,
     unfinished.length > 0 &&
-      `Replicas remain on ${brokers(unfinished)}, because their partitions are blocked or outside the scope.`,
+      `Replicas remain on ${brokersText(unfinished)}, because their partitions are blocked or outside the scope.`,
     layout.skippedCount > 0 &&
       "The skipped partitions have fewer replicas than min.insync.replicas, so a move would make them refuse producers with acks=all. To include them, lower that config of their topics.",
     reassigningPartitions > 0 &&
       `The plan counts ${counted(reassigningPartitions, "running reassignment")} as finished.`,
     isRebalance &&
       offlinePartitions > 0 &&
-      `The plan cannot move ${counted(offlinePartitions, "offline partition")}.`,
+      `The plan cannot move ${counted(offlinePartitions, "offline partition")}. See \`quorate partition list --state offline\`.`,
     isRebalance &&
       totals.some((total) => total > least + 1) &&
       "The counts stay uneven, because the spread over racks comes first or because some replicas cannot move.",
@@ -60,9 +61,4 @@ export function planWarnings(view: MetadataView, layout: Layout, findings: Findi
 
 function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
-}
-
-/** "broker 1", "brokers 1, 2". */
-export function brokers(ids: readonly number[]): string {
-  return `${ids.length === 1 ? "broker" : "brokers"} ${ids.join(", ")}`;
 }
