@@ -125,9 +125,11 @@ async function cancelMoveThatBlocksProducers(cluster: StockCluster): Promise<voi
     (await session.produce("single", { count: 1, prefix: "a", client })).lastError;
   await session.createTopic("single", { partitions: 1, replicationFactor: 1, configs: CONFIGS });
   await session.produce("single", BULK);
-  expect(
-    await run(cluster, `topic alter single --replication-factor 2 ${EXECUTE} ${SLOW}`),
-  ).toContain("refuses writes with acks=all");
+  const raise = `topic alter single --replication-factor 2 ${EXECUTE} ${SLOW}`;
+  await expect(run(cluster, raise)).rejects.toThrow("Affected partitions: single/0.");
+  expect(await run(cluster, `${raise} --accept outage`)).toContain(
+    "refuse producers with acks=all",
+  );
   await expect.poll(error).toContain("NotEnoughReplicas");
   await run(cluster, "reassignment cancel");
   await expect.poll(error).toBe("");

@@ -34,6 +34,9 @@ export function planWarnings(view: MetadataView, layout: Layout, findings: Findi
     "The plan balances counts, because the controller does not know the sizes of partitions or the free space of brokers.",
     unavailable.length > 0 &&
       `No replica moves ${isRebalance ? "to or from" : "to"} ${brokersText(unavailable)}. ${destinationObstacles(view, unavailable)}`,
+    (isRebalance || goal.kind === "decommission") &&
+      view.brokers().some(({ failedLogDirs }) => failedLogDirs.length > 0) &&
+      "To replace only the replicas in failed log directories, use `quorate reassignment repair`.",
     awaited.length > 0 &&
       `The moves to ${brokersText(awaited)} wait until a replica can be created there, unless --to names only other brokers. ${destinationObstacles(view, awaited)}`,
     unfinished.length > 0 &&

@@ -219,6 +219,7 @@ test("a plan of quorate follow is saved, and the cluster itself executes it", as
   ]);
   await json("broker decommission 13 --execute --wait");
   await json("broker recommission 13");
+  expect(await json("reassignment repair")).toMatchObject([{ move_count: 0 }]);
   expect((await client.operations.current()).value?.leaving_broker_ids).toEqual([]);
 });
 

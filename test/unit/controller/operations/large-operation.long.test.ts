@@ -3,6 +3,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { DEFAULT_UNITS } from "../../../../src/base/work-budget.ts";
 import type { RequestedChange } from "../../../../src/controller/api/operations.ts";
+import { planMoves } from "../../../../src/state/planning/plan-moves.ts";
 import { LargeCluster } from "../../../harness/controller/large-cluster.ts";
 import { markedPartitions } from "../../../support/marked-partitions.ts";
 import { creation } from "../kafka/requests.ts";
@@ -10,6 +11,12 @@ import { isrRequest, LONG_SESSIONS } from "./moving-cluster.ts";
 
 /** The work of the step with which the budget is exceeded; the largest is one part of a flush. */
 const MAX_STEP = 1000;
+
+class RackedCluster extends LargeCluster {
+  override registrationOf(brokerId: number) {
+    return { ...super.registrationOf(brokerId), rack: `r${brokerId % 3}` };
+  }
+}
 
 test("a decommission keeps each event within the work budget, and other changes continue while it is planned", () => {
   const cluster = new LargeCluster({ brokers: 100, properties: LONG_SESSIONS });
@@ -73,4 +80,42 @@ test("a list of 200,000 moves is stored, read and deleted within the work budget
   });
   expect(cluster.view().operationTargets(0)).toEqual([]);
   expect(work).toBeLessThanOrEqual(DEFAULT_UNITS + MAX_STEP);
+});
+
+test("the repair of a dead broker orders its moves within the work budget", () => {
+  const cluster = new LargeCluster({ brokers: 100, properties: LONG_SESSIONS });
+  onTestFinished(() => cluster.close());
+  cluster.create(2000, 100);
+  while (!cluster.heartbeat(1, { wantFence: true }).isFenced) cluster.finish();
+  const last = [...cluster.view().partitionsOfBroker(1)].findLast(
+    ({ topicId }) => cluster.view().topicById(topicId)?.name === "topic-01999",
+  )!;
+  cluster.call("alterPartition", isrRequest(cluster.view(), last, [last.partition.leader]));
+  const goal = { kind: "decommission", brokerIds: [1] } as const;
+  const change = { what: "start", operationId: "OperationAAAAAAAAAAAAA", goal } as const;
+  const { work } = cluster.measure(() => {
+    cluster.api({ kind: "change-operation", sender: null, change });
+    cluster.run(200, []);
+  });
+  const { topicId, partitionIndex } = last;
+  expect(cluster.view().operation()?.moves[0]).toMatchObject({ topicId, partitionIndex });
+  expect(work).toBeLessThanOrEqual(DEFAULT_UNITS + MAX_STEP);
+});
+
+test("the plan of a rebalance makes no long series of passes that only save copies", () => {
+  const cluster = new RackedCluster({ brokers: 0, properties: LONG_SESSIONS });
+  onTestFinished(() => cluster.close());
+  const join = (first: number, last: number) => {
+    for (let id = first; id <= last; id++) {
+      cluster.register(id);
+      cluster.heartbeat(id);
+    }
+  };
+  join(1, 90);
+  cluster.create(2000, 100);
+  join(91, 100);
+  // One broker has to lead one partition more than the others, and each such pass hands that on.
+  cluster.create(1, 1, "x");
+  // Without a limit on these passes, the plan has 998,000 steps.
+  expect([...planMoves(cluster.view(), { kind: "rebalance" })].length).toBeLessThan(500_000);
 });

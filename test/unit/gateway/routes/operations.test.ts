@@ -97,9 +97,22 @@ test("plans and operations name only the topics that the caller may describe", a
       status: 403,
     });
 
+  for (const name of ["secret", "absent"])
+    await expect(operations.plan({ ...DRAIN, exclude_topics: [name] }).first()).rejects.toThrow(
+      `Topic ${name} does not exist.`,
+    );
+  await gateway.ask("PUT", "/broker-configs/min.insync.replicas", { value: "2" });
+  const hidden = { topic_name: null, partition_id: null };
+  const names = [{ topic_name: "a" }, hidden, { topic_name: "z" }];
+  expect((await operations.plan(DRAIN).first()).value.risks[0]?.partitions).toMatchObject(names);
+  const { value: rebalance } = await operations.plan({ goal: "rebalance" }).first();
+  expect(rebalance.skipped_partitions).toMatchObject(names);
+  const refusal = await operations.start(DRAIN).catch((error: Error) => error.message);
+  expect(refusal).toMatch(/Affected partitions: [az]\/0, [az]\/0, 1 more\./);
+  await gateway.ask("DELETE", "/broker-configs/min.insync.replicas");
+
   await gateway.ask("POST", "/operations", raise);
   gateway.cluster.run(1000);
-  const hidden = { topic_name: null, partition_id: null };
   const responses = [await operations.current(), await operations.cancel()];
   for (const { value } of responses)
     expect(value).toMatchObject({ topic_name: null, moves: [hidden] });
@@ -112,6 +125,15 @@ test("plans and operations name only the topics that the caller may describe", a
   for (const { value } of blocked)
     expect(value?.blockers).toMatchObject([{ topic_name: "a" }, hidden, { topic_name: "z" }]);
   expect(JSON.stringify([responses, blocked])).not.toContain("secret");
+});
+
+test("a decommission of some topics has no task, whose success would let a client stop the broker", async () => {
+  const { gateway, operations } = await filled(1);
+  const goal = { ...DRAIN, topics: ["a", "z"], exclude_topics: ["z"], to_broker_ids: [102] };
+  expect(await operations.plan(goal).all()).toMatchObject([{ topic_name: "a" }]);
+  const { value } = await operations.start(goal);
+  expect(value).toMatchObject({ is_limited_to_topics: true, to_broker_ids: [102] });
+  expect((await gateway.get("/brokers/101/tasks/remove-broker")).status).toBe(404);
 });
 
 test("a start whose reply is lost succeeds, and a second operation is refused", async () => {
@@ -137,6 +159,17 @@ test("invalid requests name the reason, and neither they nor a validation start 
       "Only the goal replication-factor takes topic_name.",
     ],
     ["POST", "/operations", { goal: "decommission" }, 400, "requires broker_ids."],
+    ["POST", "/operations", { ...DRAIN, topics: [] }, 400, "at least one topic"],
+    ["POST", "/operations", { ...DRAIN, topics: ["b"] }, 404, "Topic b does not exist."],
+    ["POST", "/operations", { ...DRAIN, accept: ["all"] }, 400, "outage, rack-spread, mixed-racks"],
+    ["GET", "/reassignment-plan?to_broker_ids=9", undefined, 404, "Broker 9"],
+    [
+      "GET",
+      "/reassignment-plan?goal=replication-factor&topic_name=a&replication_factor=2&topics=a",
+      undefined,
+      400,
+      "take topics.",
+    ],
     ["POST", "/brokers:delete", { broker_ids: [101, 102] }, 400, "Too few brokers"],
     ["DELETE", "/brokers/9", undefined, 404, "Broker 9"],
     ["DELETE", "/brokers/101?should_shutdown=true", undefined, 400, "does not stop brokers"],
