@@ -1,6 +1,7 @@
 /** Each refusal and wait of the operations, the stop check and maintenance: its reason, and that its printed remedy ends it. */
 
 import { describe, expect, test } from "vitest";
+import { liveClient } from "./live-client.ts";
 import { RestartCluster } from "./restart-cluster.ts";
 
 const [FIRST_DISK, SECOND_DISK] = ["FirstDirectoryAAAAAAAA", "SecondDirectoryAAAAAAA"];
@@ -10,7 +11,7 @@ const CANCEL = "Otherwise cancel the operation with `quorate reassignment cancel
 /** The brokers 11 to 15, of which 14 has two directories, and the topic t. */
 async function startWith(minIsr: number, ...replicas: number[][]) {
   const properties = { "broker.session.timeout.ms": "6000000" };
-  const cluster = await RestartCluster.start({ properties, metadataVersion: 30 });
+  const cluster = await RestartCluster.start({ properties, metadataVersion: 30 }, {});
   const { client } = cluster;
   await client.topics.delete("orders");
   await cluster.register(14, [FIRST_DISK, SECOND_DISK]);
@@ -282,6 +283,19 @@ describe("a plan", () => {
       "completed",
       [11, 12, 13],
     ]);
+  });
+
+  test("with too few brokers does not name a topic that the caller may not describe", async () => {
+    const { cluster } = await startWith(1, [11, 12, 13, 15]);
+    await cluster.gateway.ask("POST", "/acls", {
+      ...{ principal: "User:bob", host: "*", operation: "ALTER", permission: "ALLOW" },
+      ...{ resource_type: "CLUSTER", resource_name: "kafka-cluster", pattern_type: "LITERAL" },
+    });
+    const token = await cluster.gateway.makeToken("User:bob");
+    const { operations } = liveClient(cluster.gateway, { token }).client;
+    const goal = { goal: "decommission", broker_ids: [14, 15] } as const;
+    await expect(operations.plan(goal).first()).rejects.toThrow(/^Too few brokers/);
+    await expect(operations.start(goal)).rejects.toThrow(/^Too few brokers/);
   });
 
   test("whose destination is unregistered during the operation names the partition, and succeeds with a new broker after a new start", async () => {

@@ -15,21 +15,26 @@ export class RestartCluster {
   readonly client: QuorateClient;
   /** The epochs of the brokers that send heartbeats. */
   readonly running = new Map<number, number>();
+  readonly #racks: typeof RACKS;
 
-  private constructor(gateway: LiveGateway) {
+  private constructor(gateway: LiveGateway, racks: typeof RACKS) {
+    this.#racks = racks;
     this.gateway = gateway;
     this.client = liveClient(gateway).client;
   }
 
   /** Creates the topic orders with min ISR 2. Broker 11 leads its first partition, and broker 12 the second. */
-  static async start(options: LiveOptions = {}): Promise<RestartCluster> {
+  static async start(options: LiveOptions = {}, racks = RACKS): Promise<RestartCluster> {
     const properties = {
       ...WITH_AUTHORIZER,
       "super.users": "User:admin;User:ANONYMOUS",
       "auto.leader.rebalance.enable": "false",
       ...options.properties,
     };
-    const cluster = new RestartCluster(await LiveGateway.secured(5, { ...options, properties }));
+    const cluster = new RestartCluster(
+      await LiveGateway.secured(5, { ...options, properties }),
+      racks,
+    );
     for (const id of [11, 12, 13]) await cluster.register(id);
     await cluster.createTopic("orders", 2, [11, 12, 13], [12, 11, 13]);
     await cluster.run(0);
@@ -41,7 +46,7 @@ export class RestartCluster {
     const { value } = await this.client.brokers.register({
       broker_id: id,
       listeners,
-      rack: RACKS[id],
+      rack: this.#racks[id],
       log_dirs: logDirs,
     });
     this.running.set(id, value.broker_epoch);

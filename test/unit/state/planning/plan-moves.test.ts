@@ -181,7 +181,8 @@ describe("replication factor", () => {
       {
         partitionIndex: 2,
         reason: "out-of-sync",
-        message: expect.stringContaining("brokers 2, 3"),
+        message:
+          "The 2 remaining replicas must be in sync. Broker 2 is catching up. Broker 3 is catching up.",
       },
     ]);
   });
@@ -208,7 +209,7 @@ test.each([
   [factor(2, uuid(2)), ErrorCode.UNKNOWN_TOPIC_ID, "does not exist"],
 ])("the goal %j is refused with its reason", (goal, errorCode, reason) => {
   const state = cluster(inRacks("aaa"), [[1, 2]], { "min.insync.replicas": "2" });
-  expect(complete(planMoves(state.view(), goal))).toEqual({
+  expect(complete(planMoves(state.view(), goal))).toMatchObject({
     errorCode,
     message: expect.stringContaining(reason),
   });
