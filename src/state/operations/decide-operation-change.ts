@@ -17,10 +17,15 @@ import { checkGoal, namingPartition } from "../planning/check-goal.ts";
 import { GoalRules } from "../planning/goal-rules.ts";
 import { RISKS, type RiskName, type Scope } from "../planning/plan.ts";
 import { riskRefusal } from "../planning/risks.ts";
-import { checkingAssignments, findingTargetRisks, targetRecords } from "./assignments.ts";
+import {
+  checkingAssignments,
+  findingTargetRisks,
+  pageCount,
+  targetRecords,
+} from "./assignments.ts";
 import { inheritedState } from "./extension.ts";
 import { MAX_ACTIVE_MOVES, without } from "./move-steps.ts";
-import { APACHE_ADVICE, type OperationGoal } from "./operation.ts";
+import { APACHE_ADVICE, type Assignment, type OperationGoal } from "./operation.ts";
 import { type OperationStatus, statusOf } from "./operation-status.ts";
 
 export const DEFAULT_RATE_BYTES_PER_SECOND = 50 * 2 ** 20;
@@ -32,6 +37,10 @@ interface Start {
   readonly operationId: Uuid;
   /** A decommission during another one replaces its goal, so it must be the result of `extendedGoal`. */
   readonly goal: OperationGoal;
+  /** The only moves with which the operation may reach its goal. Without them the controller plans. */
+  readonly assignments?: readonly Assignment[] | undefined;
+  /** Whether a further request with the same id continues the list of assignments. No move starts before the last one. */
+  readonly hasMore?: boolean | undefined;
   readonly accept?: readonly RiskName[] | undefined;
   /** For each broker and direction; 0 for no throttle. */
   readonly rateBytesPerSecond?: number | undefined;
@@ -115,27 +124,42 @@ function* decideStart(
 ): Steps<Decision<OperationStatus | Refusal>> {
   const { goal, operationId } = start;
   const last = view.operation();
+  if (last?.requestId === operationId && last.awaitsTargets && isInProgress(last))
+    return yield* decideTargets(start, last, 0, view, context);
   if (last?.operationId === operationId || last?.requestId === operationId)
     return responseOnly(statusOf(last, view, context.timeMs));
   const extended = goal.kind === "decommission" && isExtendable(last) ? last : null;
   if (extended === null && last !== null && isInProgress(last)) return responseOnly(busy(last));
-  const targets =
-    goal.kind === "assignments" ? yield* checkingAssignments(goal.partitions, view) : [];
-  if (targets instanceof Refusal) return responseOnly(targets);
-  const risks =
-    goal.kind === "assignments"
-      ? yield* findingTargetRisks(targets, view)
-      : yield* checkGoal(view, goal);
+  const risks = goal.kind === "assignments" ? [] : yield* checkGoal(view, goal);
   if (risks instanceof Refusal) return responseOnly(namingPartition(risks, context.mayDescribe));
   const refusal = riskRefusal(risks, start.accept ?? [], context.mayDescribe);
   if (refusal !== null) return responseOnly(refusal);
-  const pages = targetRecords(targets);
   const operation = {
     ...newOperation(start, view, context),
     ...(extended && inheritedState(extended, start)),
-    targetPages: pages.length,
   };
-  const response = statusOf(operation, view, context.timeMs);
+  return yield* decideTargets(start, operation, extended?.targetPages ?? 0, view, context);
+}
+
+/** Stores the operation, and appends the assignments of the request to its list. The pages of a replaced list end at `oldPages`. */
+function* decideTargets(
+  { goal, assignments, hasMore = false, accept = [] }: Start,
+  before: OperationState,
+  oldPages: number,
+  view: MetadataView,
+  { mayDescribe, timeMs }: OperationContext,
+): Steps<Decision<OperationStatus | Refusal>> {
+  const isPlan = goal.kind !== "assignments";
+  const list = isPlan ? assignments : goal.partitions;
+  const storedPages = before.targetPages;
+  const targets = yield* checkingAssignments(list ?? [], view, { isPlan, storedPages });
+  if (targets instanceof Refusal) return responseOnly(targets);
+  const refusal = riskRefusal(yield* findingTargetRisks(targets, view), accept, mayDescribe);
+  if (refusal !== null) return responseOnly(refusal);
+  const targetPages = storedPages + (list === undefined ? 0 : pageCount(targets));
+  const operation = { ...before, ...NOT_BLOCKED, targetPages, awaitsTargets: hasMore };
+  const pages = targetRecords(targets, storedPages, Math.max(targetPages, oldPages));
+  const response = statusOf(operation, view, timeMs);
   return { records: [...pages, operationRecord(operation)], atomic: true, response };
 }
 
@@ -155,7 +179,7 @@ function newOperation(
   { operationId, goal, accept = [], rateBytesPerSecond, maxMovesPerBroker }: Start,
   view: MetadataView,
   { principal, timeMs, epoch }: OperationContext,
-): Omit<OperationState, "targetPages"> {
+): OperationState {
   const brokerIds = goal.kind === "decommission" ? ascending(goal.brokerIds) : [];
   const destinations = goal.kind === "assignments" ? [] : new GoalRules(view, goal).destinations;
   const scope: Scope = goal.kind === "assignments" ? {} : goal;
@@ -168,6 +192,8 @@ function newOperation(
     brokerIds,
     topicId: hasFactor ? goal.topicId : ZERO_UUID,
     replicationFactor: hasFactor ? goal.replicationFactor : 0,
+    targetPages: 0,
+    awaitsTargets: false,
     topics: scope.topics ?? [],
     excludeTopics: scope.excludeTopics ?? [],
     toBrokerIds: ascending(scope.toBrokerIds ?? []),

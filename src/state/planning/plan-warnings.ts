@@ -1,5 +1,6 @@
 /** What an operator should know before executing a plan. The sentences name no topics, which the reader may not be allowed to see. */
 
+import { SeededSet } from "../../base/seeded-keys.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import { brokersText, destinationObstacles } from "../partitions/obstacles.ts";
 import type { Layout } from "./layout.ts";
@@ -14,14 +15,15 @@ export interface Findings {
 
 export function planWarnings(view: MetadataView, layout: Layout, findings: Findings): string[] {
   const { rackViolations, tieredTopics } = findings;
-  const { goal, leavingIds, destinations } = layout.rules;
+  const { goal, leavingIds, destinations, receiverIds } = layout.rules;
   const { reassigningPartitions, offlinePartitions } = view.markedCounts();
   const isRebalance = goal.kind === "rebalance";
   const unavailable = layout.brokerIds.filter(
     (id, broker) => !layout.isDestination(broker) && !leavingIds.has(id),
   );
+  const receiving = new SeededSet(receiverIds);
   const awaited = destinations
-    .filter((one) => !canReceiveReplicas(view, one))
+    .filter((one) => receiving.has(one.brokerId) && !canReceiveReplicas(view, one))
     .map(({ brokerId }) => brokerId);
   const unfinished = layout.brokerIds.filter(
     (id, broker) => leavingIds.has(id) && layout.replicas.after.of(broker) > 0,
@@ -29,11 +31,11 @@ export function planWarnings(view: MetadataView, layout: Layout, findings: Findi
   const totals = layout.destinations.map((broker) => layout.replicas.after.of(broker));
   const least = totals.reduce((a, b) => Math.min(a, b), Infinity);
   return [
-    "The plan balances counts. It does not know the sizes of partitions or the free space of brokers.",
+    "The plan balances counts, because the controller does not know the sizes of partitions or the free space of brokers.",
     unavailable.length > 0 &&
       `No replica moves ${isRebalance ? "to or from" : "to"} ${brokersText(unavailable)}. ${destinationObstacles(view, unavailable)}`,
     awaited.length > 0 &&
-      `The moves to ${brokersText(awaited)} wait until a replica can be created there. ${destinationObstacles(view, awaited)}`,
+      `The moves to ${brokersText(awaited)} wait until a replica can be created there, unless --to names only other brokers. ${destinationObstacles(view, awaited)}`,
     unfinished.length > 0 &&
       `Replicas remain on ${brokersText(unfinished)}, because their partitions are blocked or outside the scope.`,
     layout.skippedCount > 0 &&
