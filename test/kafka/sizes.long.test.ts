@@ -65,12 +65,12 @@ async function fill(topic: string, replicas: number[][], megabytes: number): Pro
   expect(await cluster.session.produce(topic, messages)).toMatchObject({ failures: 0 });
 }
 
-/** The broker also has a listener with SASL. */
+/** The broker also has a listener with TLS and SASL. */
 async function brokerOptions(version: string) {
   const [port = 0, saslPort] = await freePorts(2);
   const properties = {
     listeners: `PLAINTEXT://127.0.0.1:${port},SASL://127.0.0.1:${saslPort}`,
-    "listener.security.protocol.map": "CONTROLLER:SSL,PLAINTEXT:PLAINTEXT,SASL:SASL_PLAINTEXT",
+    "listener.security.protocol.map": "CONTROLLER:SSL,PLAINTEXT:PLAINTEXT,SASL:SASL_SSL",
     "sasl.enabled.mechanisms": "PLAIN",
     "listener.name.sasl.plain.sasl.jaas.config": `${PLAIN} user_alice="secret";`,
   };
@@ -115,10 +115,11 @@ afterAll(async () => {
 }, TIMEOUT_MS);
 
 test("wrong credentials stop an operation, and the right ones give the sizes", async () => {
+  const trustStore = cluster.quorum.brokerProperties["ssl.truststore.location"];
   for (const password of ["wrong", "secret"])
     writeFileSync(
       join(folder.path, password),
-      `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=PLAIN\nsasl.jaas.config=${PLAIN} username="alice" password="${password}";`,
+      `security.protocol=SASL_SSL\nssl.truststore.type=PEM\nssl.truststore.location=${trustStore}\nsasl.mechanism=PLAIN\nsasl.jaas.config=${PLAIN} username="alice" password="${password}";`,
     );
   await expectRefusal(
     "rebalance --command-config wrong",

@@ -54,7 +54,7 @@ export const operationRecord = schema("OperationRecord", "0", "0+", {
   excludeTopics: array("0+", "string", { tag: 1 }),
   toBrokerIds: array("0+", "int32", { tag: 2 }),
   acceptedRisks: array("0+", "string", { tag: 3 }),
-  awaitsTargets: bool("0+", { tag: 10 }),
+  awaitsTargets: bool("0+", { tag: 4 }),
 });
 
 /** Stores one page of the assignments that an operator has listed; without targets it deletes the page. An extension record. */
