@@ -42,7 +42,11 @@ async function startWith(minIsr: number, ...replicas: number[][]) {
       const [, line] = new RegExp(`\`quorate (${start}[^\`]*)\``).exec(text) ?? [];
       expect(line, text).toBeDefined();
       const all: typeof values = { topic: "t", partition: 0, ...values };
-      return self.say(line!.replace(/<(\w+)>/g, (_, name) => String(all[name])));
+      const command = line!.replace(/<(\w+)>/g, (_, name) => String(all[name]));
+      const printed = await self.say(command);
+      // These brokers report no sizes, so a command that copies data names a further option.
+      const [, option] = /add `(--accept unknown-sizes)`/.exec(printed) ?? [];
+      return option === undefined ? printed : self.say(`${command} ${option}`);
     },
     async stop(id: number) {
       await beat(id, { want_fence: true, want_shut_down: true });
