@@ -67,11 +67,10 @@ export async function runPlanBySize(client: QuorateClient, options: PlanOptions)
     excludeTopics: options.excludeTopics,
     toBrokerIds: options.to,
   };
-  const moves = await planBySize(client, sizes, {
-    ...scope,
-    ...limitsOf(options),
-    brokerIds: receiverIds,
-  });
+  const brokerIds = receiverIds.filter((id) => sizes.logDirs.has(id));
+  const moves = await planBySize(client, sizes, { ...scope, ...limitsOf(options), brokerIds });
+  const otherIds = plan.brokers.map((one) => one.broker_id).filter((id) => !brokerIds.includes(id));
+  const warning = `No replica moves to or from ${brokerList(otherIds)}. \`quorate broker list\` shows why.`;
   const { skipped_count, skipped_partitions } = plan;
   const value = {
     move_count: moves.length,
@@ -82,7 +81,7 @@ export async function runPlanBySize(client: QuorateClient, options: PlanOptions)
   };
   const lines = [
     `Partitions to change  ${grouped(moves.length)}`,
-    ...findingLines({ ...plan, warnings: [] }),
+    ...findingLines({ ...plan, warnings: otherIds.length === 0 ? [] : [warning] }),
   ];
   const request = { goal: "rebalance", ...scopeOf(options) } as const;
   return runProposal(

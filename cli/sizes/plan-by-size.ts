@@ -32,7 +32,7 @@ export async function planBySize(
   });
   const planned = evenOutBytes({
     racks,
-    brokerIds: goal.brokerIds.filter((id) => logDirs.has(id)),
+    brokerIds: goal.brokerIds,
     partitions: sized,
     canTake(id, arrivals) {
       if (goal.toBrokerIds?.includes(id) === false) return false;

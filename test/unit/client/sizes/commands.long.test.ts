@@ -46,6 +46,18 @@ async function start(topics: Record<string, number[]>, properties = {}) {
   };
 }
 
+/** Returns the epoch of the broker. */
+async function fence({ client, running }: RestartCluster, id: number): Promise<number> {
+  const broker_epoch = running.get(id)!;
+  running.delete(id);
+  await client.brokers.heartbeat(id, {
+    broker_epoch,
+    current_metadata_offset: 0,
+    want_fence: true,
+  });
+  return broker_epoch;
+}
+
 async function movesOf(cluster: RestartCluster, line: string): Promise<string[]> {
   const [, json] = await cluster.command(`${line} --json`).finally(() => setJson(false));
   const { data } = JSON.parse(String(json));
@@ -96,6 +108,15 @@ test("a rebalance by size keeps to its scope and to the limit, and skips topics 
   );
 });
 
+test("a rebalance by size names a broker that it cannot use", async () => {
+  const { cluster, sizes } = await start({ t: [10, 10] });
+  await fence(cluster, 13);
+  expect(await cluster.command(`rebalance --by size ${sizes}`)).toContain(
+    "No replica moves to or from broker 13. `quorate broker list` shows why.",
+  );
+  expect(await movesOf(cluster, `rebalance --by size ${sizes}`)).toEqual(["t/0 12"]);
+});
+
 test("without sizes nothing starts until the printed option accepts that", async () => {
   const { cluster, operation } = await start({ t: [1] });
   const [port] = await freePorts(1);
@@ -137,13 +158,7 @@ test("a file of assignments and a higher replication factor are checked too", as
 
 test("a partition that was blocked during the check moves when the printed command has checked it", async () => {
   const { cluster, sizes, catchUp, operation, writeSizes } = await start({ t: [10] });
-  const broker_epoch = cluster.running.get(11)!;
-  cluster.running.delete(11);
-  await cluster.client.brokers.heartbeat(11, {
-    broker_epoch,
-    current_metadata_offset: 0,
-    want_fence: true,
-  });
+  const broker_epoch = await fence(cluster, 11);
   await cluster.command(`broker decommission 11 ${sizes} --execute`);
   cluster.running.set(11, broker_epoch);
   await cluster.run(2);
