@@ -212,6 +212,26 @@ describe("an operation", () => {
     expect(await s.catchUp()).toBe("completed");
   });
 
+  test.each(["lowering the config", "accepting the risk"])(
+    "holds back a move whose risk is new, and continues after %s",
+    async (how) => {
+      const s = await startWith(1, [11]);
+      await s.stop(14);
+      await s.assign([14]);
+      await s.say("config set min.insync.replicas=2 --topic t");
+      await s.restart(14);
+      const text = await s.say("reassignment list");
+      expect(text).toMatch(/Blocked t\/0: .* lower that config .* again with `--accept outage`/);
+      if (how === "lowering the config") await s.say("config set min.insync.replicas=1 --topic t");
+      else {
+        await s.say("reassignment cancel");
+        const assignments = [{ topic_name: "t", partition_id: 0, replicas: [14] }];
+        await s.client.operations.start({ goal: "assignments", assignments, accept: ["outage"] });
+      }
+      expect([await s.catchUp(), await s.replicas()]).toEqual(["completed", [[14]]]);
+    },
+  );
+
   test("refuses a second one with the remedy that fits its state", async () => {
     const s = await startWith(1, [11]);
     const refusal = () => s.client.operations.start({ goal: "rebalance" }).then(() => "", String);
