@@ -273,8 +273,21 @@ describe("a plan", () => {
   const SHORTAGE =
     "Cannot move t/0. Too few brokers: a partition with replication factor 4 would have only 3 to choose from.";
 
+  test("says why its moves to a broker in maintenance wait", async () => {
+    const [reason, cause, remedy] = OBSTACLES[2]!;
+    const s = await startWith(1, [11, 12, 13, 15]);
+    await cause(s);
+    const text = await s.say("broker decommission 15");
+    expect(text).toContain(
+      `The moves to broker 14 wait until a replica can be created there, unless --to names only other brokers. ${reason}`,
+    );
+    await remedy(s, text);
+    await s.catchUp();
+    expect(await s.say("broker decommission 15")).not.toContain("broker 14");
+  });
+
   test.each([
-    ...OBSTACLES,
+    ...OBSTACLES.slice(0, 2),
     [
       "All log directories of broker 14 are cordoned. Remove one from its config cordoned.log.dirs.",
       (s: Started) => s.beat(14, { cordoned_log_dirs: [FIRST_DISK, SECOND_DISK] }),
