@@ -1,6 +1,7 @@
 /** Each refusal and wait of the operations, the stop check and maintenance: its reason, and that its printed remedy ends it. */
 
 import { describe, expect, test } from "vitest";
+import { liveClient } from "./live-client.ts";
 import { RestartCluster } from "./restart-cluster.ts";
 
 const [FIRST_DISK, SECOND_DISK] = ["FirstDirectoryAAAAAAAA", "SecondDirectoryAAAAAAA"];
@@ -10,7 +11,7 @@ const CANCEL = "Otherwise cancel the operation with `quorate reassignment cancel
 /** The brokers 11 to 15, of which 14 has two directories, and the topic t. */
 async function startWith(minIsr: number, ...replicas: number[][]) {
   const properties = { "broker.session.timeout.ms": "6000000" };
-  const cluster = await RestartCluster.start({ properties, metadataVersion: 30 });
+  const cluster = await RestartCluster.start({ properties, metadataVersion: 30 }, {});
   const { client } = cluster;
   await client.topics.delete("orders");
   await cluster.register(14, [FIRST_DISK, SECOND_DISK]);
@@ -41,7 +42,11 @@ async function startWith(minIsr: number, ...replicas: number[][]) {
       const [, line] = new RegExp(`\`quorate (${start}[^\`]*)\``).exec(text) ?? [];
       expect(line, text).toBeDefined();
       const all: typeof values = { topic: "t", partition: 0, ...values };
-      return self.say(line!.replace(/<(\w+)>/g, (_, name) => String(all[name])));
+      const command = line!.replace(/<(\w+)>/g, (_, name) => String(all[name]));
+      const printed = await self.say(command);
+      // These brokers report no sizes, so a command that copies data names a further option.
+      const [, option] = /add `(--accept unknown-sizes)`/.exec(printed) ?? [];
+      return option === undefined ? printed : self.say(`${command} ${option}`);
     },
     async stop(id: number) {
       await beat(id, { want_fence: true, want_shut_down: true });
@@ -207,6 +212,26 @@ describe("an operation", () => {
     expect(await s.catchUp()).toBe("completed");
   });
 
+  test.each(["lowering the config", "accepting the risk"])(
+    "holds back a move whose risk is new, and continues after %s",
+    async (how) => {
+      const s = await startWith(1, [11]);
+      await s.stop(14);
+      await s.assign([14]);
+      await s.say("config set min.insync.replicas=2 --topic t");
+      await s.restart(14);
+      const text = await s.say("reassignment list");
+      expect(text).toMatch(/Blocked t\/0: .* lower that config .* again with `--accept outage`/);
+      if (how === "lowering the config") await s.say("config set min.insync.replicas=1 --topic t");
+      else {
+        await s.say("reassignment cancel");
+        const assignments = [{ topic_name: "t", partition_id: 0, replicas: [14] }];
+        await s.client.operations.start({ goal: "assignments", assignments, accept: ["outage"] });
+      }
+      expect([await s.catchUp(), await s.replicas()]).toEqual(["completed", [[14]]]);
+    },
+  );
+
   test("refuses a second one with the remedy that fits its state", async () => {
     const s = await startWith(1, [11]);
     const refusal = () => s.client.operations.start({ goal: "rebalance" }).then(() => "", String);
@@ -248,8 +273,21 @@ describe("a plan", () => {
   const SHORTAGE =
     "Cannot move t/0. Too few brokers: a partition with replication factor 4 would have only 3 to choose from.";
 
+  test("says why its moves to a broker in maintenance wait", async () => {
+    const [reason, cause, remedy] = OBSTACLES[2]!;
+    const s = await startWith(1, [11, 12, 13, 15]);
+    await cause(s);
+    const text = await s.say("broker decommission 15");
+    expect(text).toContain(
+      `The moves to broker 14 wait until a replica can be created there, unless --to names only other brokers. ${reason}`,
+    );
+    await remedy(s, text);
+    await s.catchUp();
+    expect(await s.say("broker decommission 15")).not.toContain("broker 14");
+  });
+
   test.each([
-    ...OBSTACLES,
+    ...OBSTACLES.slice(0, 2),
     [
       "All log directories of broker 14 are cordoned. Remove one from its config cordoned.log.dirs.",
       (s: Started) => s.beat(14, { cordoned_log_dirs: [FIRST_DISK, SECOND_DISK] }),
@@ -282,6 +320,19 @@ describe("a plan", () => {
       "completed",
       [11, 12, 13],
     ]);
+  });
+
+  test("with too few brokers does not name a topic that the caller may not describe", async () => {
+    const { cluster } = await startWith(1, [11, 12, 13, 15]);
+    await cluster.gateway.ask("POST", "/acls", {
+      ...{ principal: "User:bob", host: "*", operation: "ALTER", permission: "ALLOW" },
+      ...{ resource_type: "CLUSTER", resource_name: "kafka-cluster", pattern_type: "LITERAL" },
+    });
+    const token = await cluster.gateway.makeToken("User:bob");
+    const { operations } = liveClient(cluster.gateway, { token }).client;
+    const goal = { goal: "decommission", broker_ids: [14, 15] } as const;
+    await expect(operations.plan(goal).first()).rejects.toThrow(/^Too few brokers/);
+    await expect(operations.start(goal)).rejects.toThrow(/^Too few brokers/);
   });
 
   test("whose destination is unregistered during the operation names the partition, and succeeds with a new broker after a new start", async () => {
