@@ -25,15 +25,16 @@ let cluster: StockCluster;
 let smallDisk: Namespace;
 
 /** Does not block this process, which forwards the connections of the brokers. */
-async function run(line: string) {
+async function run(line: string, onOutput?: (stdout: string) => void) {
   const env = { ...process.env, QUORATE_URL: cluster.quorum.http?.url };
   const args = ["--no-warnings", MAIN, ...line.split(" ")];
   const child = spawn(process.execPath, args, { env, cwd: folder.path, timeout: TIMEOUT_MS });
-  const [stdout, stderr, [status]] = await Promise.all([
-    textOf(child.stdout),
-    textOf(child.stderr),
-    once(child, "close"),
-  ]);
+  let stdout = "";
+  child.stdout.setEncoding("utf8").on("data", (chunk: string) => {
+    stdout += chunk;
+    onOutput?.(stdout);
+  });
+  const [stderr, [status]] = await Promise.all([textOf(child.stderr), once(child, "close")]);
   return { status, stdout, text: stdout + stderr };
 }
 
@@ -197,10 +198,17 @@ test(
       .toMatch(advice);
     expect(listing).toMatch(/^hot +0 +15 +13 +\d+ m?s +[\d.]+ MiB +\w+ by [\d.]+ \w+\/s$/m);
 
-    await succeed(advice.exec(listing)![1]!);
-    const waited = await succeed("reassignment list --wait");
-    expect(waited).toMatch(/^Remaining +[\d.]+ MiB of 1 copy in progress/m);
-    expect(waited).toContain("is completed: 1 move finished.");
+    let printed = "";
+    const waiting = run("reassignment list --wait", (stdout) => {
+      printed = stdout;
+    });
+    await expect.poll(() => printed, PATIENCE).toMatch(advice);
+    expect(printed).toMatch(/^Remaining +[\d.]+ MiB of 1 copy in progress/m);
+    await succeed(advice.exec(printed)![1]!);
+    expect(await waiting).toMatchObject({
+      status: 0,
+      text: expect.stringContaining("is completed: 1 move finished."),
+    });
     expect(await load.stop()).toMatchObject({ failures: 0 });
   },
   TIMEOUT_MS,
