@@ -90,7 +90,8 @@ export class ReplicaMover {
       if (operation.state === "paused") return { what: pick(prng, ["resume", "cancel"] as const) };
       const goal = this.#drawGoal(view);
       const isExtension = operation.kind === "decommission" && goal.kind === operation.kind;
-      if (isExtension) return { what: "start", operationId: randomUuid(prng), goal };
+      if (isExtension)
+        return { what: "start", operationId: randomUuid(prng), goal, accept: [...RISKS] };
       if (prng.below(5) > 0) return { what: "rate", rateBytesPerSecond };
       return { what: pick(prng, ["pause", "cancel"] as const) };
     }
