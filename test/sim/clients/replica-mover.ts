@@ -115,6 +115,7 @@ export class ReplicaMover {
     return pick<RequestedGoal>(prng, [
       { kind: "decommission", brokerIds: others.slice(0, 1 + prng.below(ids.length > 4 ? 2 : 1)) },
       { kind: "rebalance" },
+      { kind: "repair" },
       { kind: "replication-factor", topic, replicationFactor },
       { kind: "assignments", partitions },
     ]);
