@@ -100,6 +100,8 @@ async function rebalanceWithFailures(cluster: StockCluster): Promise<void> {
   await cluster.broker(id).start();
   await run(cluster, "reassignment rate 50MiB");
   await run(cluster, "reassignment list --wait");
+  // The operation has kept to its checked moves, which counted the replicas of the deleted topic.
+  await run(cluster, `rebalance ${EXECUTE} --wait`);
   await cluster.untilInSync();
   expect(await replicaCounts(cluster)).toEqual([9, 9, 9, 9, 9]);
   expect(await run(cluster, "rebalance")).toContain("No partition needs to change.");
