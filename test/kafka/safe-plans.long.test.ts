@@ -43,7 +43,8 @@ const replicasOf = async (topic: string) =>
   (await partitionsOf(topic)).map((one) => one.replica_ids);
 
 async function create(topic_name: string, replicas: number[][]): Promise<void> {
-  await cluster.client.topics.create({ topic_name, replicas_assignments: { ...replicas } });
+  const replicas_assignments = Object.fromEntries(replicas.entries());
+  await cluster.client.topics.create({ topic_name, replicas_assignments });
   // If a broker that does not lead yet refuses the first batch and accepts the second, the producer retries the first one in vain.
   const client = { "max.in.flight.requests.per.connection": "1" };
   expect((await cluster.session.produce(topic_name, { ...BULK, client })).failures).toBe(0);
