@@ -77,11 +77,15 @@ quorate broker maintenance enable 12 --wait
 quorate broker maintenance disable 12 --wait
 quorate broker unregister 13
 quorate rebalance --execute --rate 100MiB
+quorate rebalance --by size --command-config client.properties
+quorate rebalance --sizes sizes.json --disk-size 2TB
 quorate rebalance --save plan.json
+quorate rebalance --topics orders,payments --to 14,15
 quorate reassignment list
 quorate reassignment pause
 quorate reassignment resume
 quorate reassignment rate 200MiB
+quorate reassignment repair --execute --wait
 quorate reassignment export orders >orders.json
 quorate reassignment apply orders.json --execute --wait
 quorate reassignment start orders 0 --replicas 11,12,14
@@ -171,6 +175,7 @@ export const OWN_STATUSES: Readonly<Record<string, Readonly<Record<number, strin
   "quorate rebalance": CANCELLED,
   "quorate topic alter": CANCELLED,
   "quorate reassignment apply": CANCELLED,
+  "quorate reassignment repair": CANCELLED,
   "quorate reassignment list": CANCELLED,
   "quorate policy check": { 2: "a policy is violated" },
   "quorate status": { 2: "a controller needs attention", 3: "changes cannot be committed" },

@@ -201,6 +201,7 @@ export interface LogRecordData {
   };
   readonly OPERATION_RECORD: {
     readonly operationId: string;
+    readonly requestId: string;
     readonly kind: string;
     readonly description: string;
     readonly brokerIds: readonly number[];
@@ -245,6 +246,11 @@ export interface LogRecordData {
       readonly partitionIndex: number;
       readonly reason: string;
     }[];
+    readonly topics?: readonly string[];
+    readonly excludeTopics?: readonly string[];
+    readonly toBrokerIds?: readonly number[];
+    readonly acceptedRisks?: readonly string[];
+    readonly awaitsTargets?: boolean;
   };
   readonly OPERATION_TARGETS_RECORD: {
     readonly page: number;

@@ -723,6 +723,11 @@ export interface KafkaStopCheck {
     /** Null without DESCRIBE_CONFIGS on the topic. */
     readonly min_isr: number | null;
   }[];
+  /**
+   * Why the other replicas of the avoidable partitions do not count, such as a fenced broker
+   * or a failed log directory, with the remedies. At most 20.
+   */
+  readonly reasons: readonly string[];
   /** The other brokers that count as stopped. */
   readonly absent_brokers: readonly {
     /** The id of the broker. */
@@ -1308,9 +1313,18 @@ export interface KafkaOperation {
   /** The id of the operation, a Kafka UUID. */
   readonly operation_id: string;
   /** What the moves achieve. */
-  readonly goal: "decommission" | "rebalance" | "replication-factor" | "assignments";
+  readonly goal: "decommission" | "rebalance" | "repair" | "replication-factor" | "assignments";
   /** The brokers to decommission. */
   readonly broker_ids: readonly number[];
+  /**
+   * Whether the operation has topics or exclude_topics. Such a decommission can leave replicas
+   * on its brokers.
+   */
+  readonly is_limited_to_topics: boolean;
+  /** The only brokers that may get new replicas; empty without this limit. */
+  readonly to_broker_ids: readonly number[];
+  /** The risks that the start has accepted. A move with another risk is blocked. */
+  readonly accepted_risks: readonly string[];
   /** Null without a topic that the caller may describe. */
   readonly topic_name: string | null;
   /** For the goal replication-factor: the new number of replicas of each partition. */
@@ -1319,7 +1333,7 @@ export interface KafkaOperation {
   readonly state: "running" | "paused" | "cancelling" | "completed" | "cancelled";
   /** Why the operation is paused; null unless it is. */
   readonly pause_reason: string | null;
-  /** Whether a move makes no progress, or all remaining ones are blocked. */
+  /** Whether a move has a stall_reason, or all remaining ones are blocked. */
   readonly is_stalled: boolean;
   /** The principal that has started the operation. */
   readonly principal: string;
@@ -1347,8 +1361,13 @@ export interface KafkaOperation {
     readonly to_replicas: readonly number[];
     /** The time since the move began. */
     readonly age_ms: number;
-    /** Why the move makes no progress; null while it does. */
+    /** The known obstacle of the move, with its remedy; null without one. */
     readonly stall_reason: string | null;
+    /**
+     * Advice for a move that is older than 10 minutes and has no stall_reason; null for any
+     * other.
+     */
+    readonly slow_reason: string | null;
   }[];
   /** The number of partitions that cannot move now. */
   readonly blocked_count: number;
@@ -1406,6 +1425,8 @@ export interface KafkaReassignmentPlan {
     readonly broker_id: number;
     /** The rack of the broker; null without one. */
     readonly rack: string | null;
+    /** Whether the plan may give the broker new replicas. */
+    readonly can_receive_replicas: boolean;
     /** The number of replicas on the broker now. */
     readonly replicas_before: number;
     /** The number of replicas on the broker after the moves. */
@@ -1425,6 +1446,34 @@ export interface KafkaReassignmentPlan {
     readonly partition_id: number | null;
     /** Why the partition cannot move. */
     readonly reason: string;
+  }[];
+  /**
+   * The partitions that a rebalance leaves alone, because they have fewer replicas than
+   * min.insync.replicas.
+   */
+  readonly skipped_count: number;
+  /** The first 1,000 of these partitions. */
+  readonly skipped_partitions: readonly {
+    /** Null without a topic that the caller may describe. */
+    readonly topic_name: string | null;
+    /** The index of the partition in its topic. */
+    readonly partition_id: number | null;
+  }[];
+  /** The harm that the moves would do. The operation starts only if all risks are accepted. */
+  readonly risks: readonly {
+    /** The name with which a start accepts the risk. */
+    readonly risk: "outage" | "rack-spread" | "mixed-racks";
+    /** The harm, and how to avoid it. */
+    readonly message: string;
+    /** The affected partitions; 0 for mixed-racks. */
+    readonly partition_count: number;
+    /** The first 1,000 of these partitions. */
+    readonly partitions: readonly {
+      /** Null without a topic that the caller may describe. */
+      readonly topic_name: string | null;
+      /** The index of the partition in its topic. */
+      readonly partition_id: number | null;
+    }[];
   }[];
   /** What to consider before the plan is executed. */
   readonly warnings: readonly string[];
@@ -3038,19 +3087,33 @@ export interface ElectLeadersRequest {
 /**
  * The request body of startOperation ("Start an operation"). The goal decommission takes
  * broker_ids, replication-factor takes topic_name and replication_factor, and assignments
- * takes assignments. Refused during another operation, and in a quorum with Apache
- * controllers.
+ * takes assignments. The goal repair replaces the replicas on failed disks. A decommission
+ * during another one extends that operation, which keeps its id, its brokers and the options
+ * that the request omits. Otherwise refused during another operation, with a risk that is
+ * not accepted, and in a quorum with Apache controllers.
  */
 export interface StartOperationRequest {
   /** What the moves achieve. */
-  readonly goal: "decommission" | "rebalance" | "replication-factor" | "assignments";
+  readonly goal: "decommission" | "rebalance" | "repair" | "replication-factor" | "assignments";
   /** The brokers to decommission. */
   readonly broker_ids?: readonly number[] | null | undefined;
+  /** The only topics that may change. */
+  readonly topics?: readonly string[] | null | undefined;
+  /** The topics that must not change. */
+  readonly exclude_topics?: readonly string[] | null | undefined;
+  /** The only brokers that may get new replicas. */
+  readonly to_broker_ids?: readonly number[] | null | undefined;
+  /** The risks of the plan that do not stop the start. */
+  readonly accept?: readonly ("outage" | "rack-spread" | "mixed-racks")[] | null | undefined;
   /** The name of the topic. */
   readonly topic_name?: string | undefined;
   /** For the goal replication-factor: the new number of replicas of each partition. */
   readonly replication_factor?: number | undefined;
-  /** For the goal assignments: the new replicas of each partition. */
+  /**
+   * The new replicas of partitions. With another goal than assignments, the operation makes
+   * these moves instead of planning, and reports any further copy that the goal needs as
+   * blocked.
+   */
   readonly assignments?:
     | readonly {
         /** The name of the topic. */
@@ -3062,6 +3125,11 @@ export interface StartOperationRequest {
       }[]
     | null
     | undefined;
+  /**
+   * Whether a further request with the same operation_id continues the assignments, up to
+   * 200,000 in all. No move starts before the last request.
+   */
+  readonly has_more_assignments?: boolean | undefined;
   /**
    * The replication throttle of each broker; 0 for none. An operation starts with 50 MiB/s by
    * default.
@@ -3096,7 +3164,7 @@ export interface RecommissionBrokersRequest {
 /**
  * The request body of decommissionBrokers ("Decommission several brokers"). Starts an
  * operation that moves all replicas to other brokers. It neither stops nor unregisters a
- * broker.
+ * broker. To accept a risk, use POST operations.
  */
 export interface DecommissionBrokersRequest {
   /** The brokers to decommission. */

@@ -5,6 +5,7 @@ import { array, bool, float64, int32, schema, string, uuid } from "../schema/sch
 /** Replaces the state of the operation that moves replicas. An extension record; `OperationState` explains its fields. */
 export const operationRecord = schema("OperationRecord", "0", "0+", {
   operationId: uuid("0+"),
+  requestId: uuid("0+"),
   kind: string("0+"),
   description: string("0+"),
   brokerIds: array("0+", "int32"),
@@ -49,6 +50,11 @@ export const operationRecord = schema("OperationRecord", "0", "0+", {
     partitionIndex: int32("0+"),
     reason: string("0+"),
   }),
+  topics: array("0+", "string", { tag: 0 }),
+  excludeTopics: array("0+", "string", { tag: 1 }),
+  toBrokerIds: array("0+", "int32", { tag: 2 }),
+  acceptedRisks: array("0+", "string", { tag: 3 }),
+  awaitsTargets: bool("0+", { tag: 4 }),
 });
 
 /** Stores one page of the assignments that an operator has listed; without targets it deletes the page. An extension record. */

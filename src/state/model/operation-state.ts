@@ -48,7 +48,9 @@ export interface Blocker extends OfPartition {
 
 export interface OperationState {
   readonly operationId: Uuid;
-  readonly kind: "decommission" | "rebalance" | "replication-factor" | "assignments";
+  /** Of the request that has set the goal. It differs from `operationId` after the extension of a decommission. */
+  readonly requestId: Uuid;
+  readonly kind: "decommission" | "rebalance" | "repair" | "replication-factor" | "assignments";
   /** For the history, for example "the decommission of broker 3". */
   readonly description: string;
   /** Of a decommission. */
@@ -56,8 +58,16 @@ export interface OperationState {
   /** Both of a change of the replication factor. */
   readonly topicId: Uuid;
   readonly replicationFactor: number;
-  /** The number of pages with the targets of `assignments`. */
+  /** The scope of the goal. An empty list sets no limit. */
+  readonly topics: readonly string[];
+  readonly excludeTopics: readonly string[];
+  readonly toBrokerIds: readonly number[];
+  /** A move with another risk does not start, also if a later plan has it. */
+  readonly acceptedRisks: readonly string[];
+  /** The number of pages with the targets that the operator has listed. Without any, the controller plans the moves. */
   readonly targetPages: number;
+  /** Whether a further request has to complete that list. */
+  readonly awaitsTargets: boolean;
   readonly principal: string;
   readonly startedMs: number;
   /** -1 until the end. */
@@ -86,6 +96,12 @@ export interface OperationState {
 
 export function isInProgress({ state }: OperationState): boolean {
   return state !== "completed" && state !== "cancelled";
+}
+
+/** Whether a further decommission would extend this operation. */
+export function isExtendable(operation: OperationState | null): operation is OperationState {
+  if (operation?.kind !== "decommission") return false;
+  return operation.state === "running" || operation.state === "paused";
 }
 
 export function operationRecord(data: OperationState): NewRecord {

@@ -5,15 +5,16 @@ import type { Steps } from "../../base/steps.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import type { PolicyGuard } from "../model/topic-policy.ts";
 import { finalReplicas } from "../planning/rack-spread.ts";
-import type { OperationGoal } from "./operation.ts";
+import type { Assignment, OperationGoal } from "./operation.ts";
 
-/** For a valid goal. Error code: POLICY_VIOLATION. */
+/** For a valid goal, and its list of moves if the request has one. Error code: POLICY_VIOLATION. */
 export function* checkingGoalFactors(
   goal: OperationGoal,
+  list: readonly Assignment[] | undefined,
   view: MetadataView,
   policies: PolicyGuard,
 ): Steps<Refusal | null> {
-  for (const { topic, partition, factor } of targetFactors(goal, view)) {
+  for (const { topic, partition, factor } of targetFactors(goal, list, view)) {
     yield;
     const before = partition === null ? factor : finalReplicas(partition).length;
     const refusal = yield* policies.checkingFactor(topic, before, factor);
@@ -23,13 +24,13 @@ export function* checkingGoalFactors(
 }
 
 /** The other goals keep the replication factor of every partition. */
-function* targetFactors(goal: OperationGoal, view: MetadataView) {
-  if (goal.kind === "replication-factor") {
+function* targetFactors(goal: OperationGoal, list: readonly Assignment[] | undefined, view: MetadataView) {
+  if (goal.kind === "replication-factor" && list === undefined) {
     const topic = view.topicById(goal.topicId)?.name ?? "";
     for (const { partition } of view.partitions(goal.topicId))
       yield { topic, partition, factor: goal.replicationFactor };
-  } else if (goal.kind === "assignments") {
-    for (const { topic, partitionIndex, replicas } of goal.partitions) {
+  } else if (goal.kind === "assignments" || goal.kind === "replication-factor") {
+    for (const { topic, partitionIndex, replicas } of list ?? []) {
       const partition = view.partition(view.topicByName(topic)?.topicId ?? "", partitionIndex);
       yield { topic, partition, factor: replicas.length };
     }

@@ -1,23 +1,20 @@
 /** The planned moves of an operation that have not started. They exist only in the memory of the active controller. */
 
-import { present } from "../../base/assert.ts";
+import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import { ZERO_UUID } from "../../base/uuid.ts";
-import type { MetadataView } from "../model/metadata-view.ts";
+import { type MetadataView, NO_LEADER } from "../model/metadata-view.ts";
 import type { Blocker, OperationState } from "../model/operation-state.ts";
-import { configuredMinIsr } from "../partitions/min-isr.ts";
+import { configuredMinIsr, MinIsr } from "../partitions/min-isr.ts";
+import { lagReasons, leaderlessReason } from "../partitions/obstacles.ts";
+import { PartitionRefusal } from "../planning/check-goal.ts";
 import type { Move, Plan } from "../planning/plan.ts";
 import { planMoves } from "../planning/plan-moves.ts";
+import { unacceptedReason } from "../planning/risks.ts";
 import { findingAssignedMoves } from "./assignments.ts";
-import {
-  CopySlots,
-  FOREIGN_REASSIGNMENT,
-  nextStep,
-  partitionKey,
-  progressOf,
-  without,
-} from "./move-steps.ts";
+import { acceptedSteps, DANGERS, dangerOf } from "./move-order.ts";
+import { CopySlots, foreignReason, partitionKey, progressOf, without } from "./move-steps.ts";
 
 const MAX_LISTED_BLOCKERS = 20;
 /** Also bounds the steps of one batch that need no slot, because they only reorder or remove replicas. */
@@ -27,10 +24,18 @@ const MAX_REBALANCE_PLANS = 3;
 const FINISHED_PER_STEP = 1024;
 const SKIPPED_PER_STEP = 8;
 
-const BELOW_MIN_ISR =
-  "The partition is below min.insync.replicas. The rebalance waits until its replicas are in sync.";
+const BELOW_MIN_ISR = "The rebalance waits, because the partition is below min.insync.replicas.";
+const START_AGAIN =
+  "The operation uses only the brokers of its start, so first cancel it with `quorate reassignment cancel`, and start it again afterwards.";
 
-type PlannedMoves = Pick<Plan, "moveCount" | "moveAt" | "blocked" | "blockedCount">;
+const INCOMPLETE_LIST =
+  "The operation waits for the rest of its list of moves. If its command has ended, run `quorate reassignment cancel`, and repeat the command.";
+const REPEAT = "Repeat the command of the decommission.";
+const RESTART = "Run `quorate reassignment cancel`, and repeat the command of the operation.";
+
+interface PlannedMoves extends Pick<Plan, "moveCount" | "moveAt" | "blockedCount"> {
+  readonly blocked: readonly (Omit<Blocker, "reason"> & { readonly message: string })[];
+}
 
 /** The result of a search for moves that can start. */
 export class Selection {
@@ -76,7 +81,9 @@ export class MoveQueue {
     const plan = yield* planning(view, operation);
     if (plan instanceof Refusal) {
       const refused = new Selection();
-      refused.block({ topicId: ZERO_UUID, partitionIndex: -1 }, plan.message ?? "");
+      if (plan instanceof PartitionRefusal)
+        refused.block(plan.at, `${plan.message} ${START_AGAIN}`);
+      else refused.block({ topicId: ZERO_UUID, partitionIndex: -1 }, plan.message ?? "");
       return refused;
     }
     this.#plan = plan;
@@ -106,28 +113,65 @@ export class MoveQueue {
     selection: Selection,
   ): Steps<void> {
     const { slots, copying } = yield* countingCopies(view, operation);
-    for (const index of this.#indexes()) {
-      if (slots.isFull || selection.moves.size >= MAX_SELECTED) return;
-      if (index === null) {
+    if (slots.isFull) return;
+    const stepOf = acceptedSteps(view, operation);
+    const groups = yield* this.#groupingByDanger(view, operation, plan);
+    for (const indexes of groups) {
+      // A more urgent move that lacks a slot must reach `take`, so that the slot is reserved for it.
+      const isLast = indexes === groups.at(-1);
+      const isExcluded = (move: Move) =>
+        (isLast && lacksSlot(move, slots)) || copying.has(partitionKey(move));
+      const offer = (index: number, move: Move): void => {
+        const step = stepOf(move);
+        if (step.kind === "obsolete") this.remove(index);
+        else if (step.kind === "blocked") selection.block(move, step.reason);
+        else if (slots.take(step)) selection.moves.set(index, move);
+      };
+      for (const index of indexes) {
+        if (slots.isFull || selection.moves.size >= MAX_SELECTED) return;
+        if (index !== null) {
+          const move = plan.moveAt(index);
+          if (isExcluded(move)) continue;
+          offer(index, move);
+        }
         yield;
-        continue;
       }
-      const move = plan.moveAt(index);
-      if (lacksSlot(move, slots) || copying.has(partitionKey(move))) continue;
-      const step = nextStep(view, move);
-      if (step.kind === "obsolete") this.remove(index);
-      else if (step.kind === "blocked") selection.block(move, step.reason);
-      else if (slots.take(step)) selection.moves.set(index, move);
-      yield;
+      slots.reserveAwaited();
     }
   }
 
+  /** The indexes of the waiting moves for each of the `DANGERS` that occurs, in the form of `#indexes`. */
+  *#groupingByDanger(
+    view: MetadataView,
+    { kind }: OperationState,
+    plan: PlannedMoves,
+  ): Steps<Iterable<number | null>[]> {
+    // A rebalance repairs nothing, and has the most moves to inspect.
+    if (kind === "rebalance" || view.markedCounts().underReplicatedPartitions === 0)
+      return [this.#indexes()];
+    const minIsr = new MinIsr(view);
+    const dangers = new Uint8Array(plan.moveCount);
+    const found = new Set<number>();
+    for (const index of this.#indexes()) {
+      yield;
+      if (index === null) continue;
+      const { topicId, partitionIndex } = plan.moveAt(index);
+      const partition = view.partition(topicId, partitionIndex);
+      const danger = DANGERS.indexOf(
+        partition === null ? "none" : dangerOf({ topicId, partition }, minIsr),
+      );
+      dangers[index] = danger;
+      found.add(danger);
+    }
+    return [...found].sort().map((danger) => this.#indexes((index) => dangers[index] === danger));
+  }
+
   /** The indexes of the waiting moves, with null where the caller can pause. */
-  *#indexes(): Iterable<number | null> {
+  *#indexes(matches = (_index: number) => true): Iterable<number | null> {
     let found = 0;
     for (let index = 0; index < this.#removed.length; index++) {
       if (index % FINISHED_PER_STEP === 0) yield null;
-      if (this.#removed[index] === 1) continue;
+      if (this.#removed[index] === 1 || !matches(index)) continue;
       found += 1;
       if (found % SKIPPED_PER_STEP === 0) yield null;
       yield index;
@@ -137,19 +181,35 @@ export class MoveQueue {
 
 function* planning(view: MetadataView, operation: OperationState): Steps<PlannedMoves | Refusal> {
   const { kind, brokerIds, topicId, replicationFactor, destinationIds } = operation;
-  if (kind === "assignments")
-    return listed(yield* findingAssignedMoves(view, operation.targetPages));
-  if (kind === "replication-factor" && view.topicById(topicId) === null) return listed([]);
-  return yield* planMoves(
-    view,
-    { kind, brokerIds, topicId, replicationFactor },
-    { destinationIds },
-  );
+  if (operation.awaitsTargets) return new Refusal(ErrorCode.INVALID_REQUEST, INCOMPLETE_LIST);
+  const { moveCount, moveAt } = yield* findingAssignedMoves(view, operation);
+  const isListed = operation.targetPages > 0;
+  const isDeleted = kind === "replication-factor" && view.topicById(topicId) === null;
+  // Only a rebalance may end short of its goal. A decommission that ended would call its brokers empty.
+  if (moveCount > 0 || kind === "assignments" || (isListed && kind === "rebalance") || isDeleted)
+    return { moveCount, moveAt, blocked: [], blockedCount: 0 };
+  const { topics, excludeTopics, toBrokerIds, acceptedRisks } = operation;
+  const goal = { kind, brokerIds, topicId, replicationFactor, topics, excludeTopics, toBrokerIds };
+  const plan = yield* planMoves(view, goal, { destinationIds });
+  if (plan instanceof Refusal || plan.copies === 0) return plan;
+  if (isListed) return heldBack(plan, kind === "decommission" ? REPEAT : RESTART);
+  // The other risks hold back only the moves that have them.
+  const mixed = plan.risks.find(({ risk }) => risk === "mixed-racks");
+  if (mixed === undefined || acceptedRisks.includes(mixed.risk)) return plan;
+  return new Refusal(ErrorCode.POLICY_VIOLATION, unacceptedReason(mixed.risk, mixed.message));
 }
 
-function listed(moves: readonly Move[]): PlannedMoves {
-  const moveAt = (index: number) => present(moves[index], "the index is within the plan");
-  return { moveCount: moves.length, moveAt, blocked: [], blockedCount: 0 };
+/** No disk was checked for these moves, so they count as blocked. */
+function heldBack(plan: Plan, remedy: string): PlannedMoves {
+  const message = `The partition has to move, but the checked plan lacks it. ${remedy}`;
+  const first = Array.from(
+    { length: Math.min(plan.moveCount, MAX_LISTED_BLOCKERS) },
+    (_, index) => {
+      return { ...plan.moveAt(index), message };
+    },
+  );
+  const blockedCount = plan.moveCount + plan.blockedCount;
+  return { moveCount: 0, moveAt: plan.moveAt, blocked: [...first, ...plan.blocked], blockedCount };
 }
 
 function* countingCopies(
@@ -182,7 +242,12 @@ function* blockingOnMinIsr(view: MetadataView, selection: Selection): Steps<void
     if (!("partition" in at)) continue;
     const { isr, replicas, addingReplicas } = at.partition;
     if (isr.length >= replicas.length - addingReplicas.length) continue;
-    if (isr.length < configuredMinIsr(view, at.topicId)) selection.block(at, BELOW_MIN_ISR);
+    if (isr.length >= configuredMinIsr(view, at.topicId)) continue;
+    const reasons =
+      at.partition.leader === NO_LEADER
+        ? leaderlessReason(view, at.partition)
+        : lagReasons(view, at.partition, without(replicas, isr));
+    selection.block(at, `${BELOW_MIN_ISR} ${reasons}`);
   }
 }
 
@@ -195,6 +260,6 @@ function* blockingOnRemovals(
   for (const at of view.searchMarked("reassigning")) {
     yield;
     if ("partition" in at && at.partition.removingReplicas.some((id) => brokerIds.includes(id)))
-      selection.block(at, FOREIGN_REASSIGNMENT);
+      selection.block(at, foreignReason(view, at.partition));
   }
 }

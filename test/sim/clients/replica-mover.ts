@@ -6,6 +6,7 @@ import type { RequestedChange, RequestedGoal } from "../../../src/controller/api
 import type { MetadataView } from "../../../src/state/model/metadata-view.ts";
 import { isInProgress } from "../../../src/state/model/operation-state.ts";
 import { describeOperation } from "../../../src/state/operations/operation-status.ts";
+import { RISKS } from "../../../src/state/planning/plan.ts";
 import { pick } from "../pick.ts";
 import { FIRST_BROKER_ID } from "../plan.ts";
 import { runUntil } from "../world/recovery-phase.ts";
@@ -72,7 +73,6 @@ export class ReplicaMover {
   }
 
   #checkBlocker(): void {
-    // At time 0 no move is named only because of its age.
     const status = describeOperation(this.#view(), 0);
     const { moves = [], blockers = [], pauseReason = null } = status ?? {};
     const isNamed = moves.length > 0 || blockers.length > 0 || pauseReason !== null;
@@ -88,13 +88,20 @@ export class ReplicaMover {
     const rateBytesPerSecond = pick(prng, [0, 1000, 2000, 3000]);
     if (operation !== null && isInProgress(operation) && prng.below(10) > 0) {
       if (operation.state === "paused") return { what: pick(prng, ["resume", "cancel"] as const) };
+      const goal = this.#drawGoal(view);
+      const isExtension = operation.kind === "decommission" && goal.kind === operation.kind;
+      if (isExtension)
+        return { what: "start", operationId: randomUuid(prng), goal, accept: [...RISKS] };
       if (prng.below(5) > 0) return { what: "rate", rateBytesPerSecond };
       return { what: pick(prng, ["pause", "cancel"] as const) };
     }
     const brokerIds = view.leavingBrokerIds();
     if (brokerIds.length > 0) return { what: "recommission", brokerIds };
     const limits = { rateBytesPerSecond, maxMovesPerBroker: 1 + prng.below(4) };
-    return { what: "start", operationId: randomUuid(prng), goal: this.#drawGoal(view), ...limits };
+    const operationId = randomUuid(prng);
+    // The limits decide, so that the other draws of a seed stay the same.
+    const accept = limits.maxMovesPerBroker === 1 ? [] : RISKS;
+    return { what: "start", operationId, goal: this.#drawGoal(view), accept, ...limits };
   }
 
   #drawGoal(view: MetadataView): RequestedGoal {
@@ -109,6 +116,7 @@ export class ReplicaMover {
     return pick<RequestedGoal>(prng, [
       { kind: "decommission", brokerIds: others.slice(0, 1 + prng.below(ids.length > 4 ? 2 : 1)) },
       { kind: "rebalance" },
+      { kind: "repair" },
       { kind: "replication-factor", topic, replicationFactor },
       { kind: "assignments", partitions },
     ]);

@@ -49,6 +49,14 @@ describe("accepted reassignments", () => {
     commit(change({ ...OVER, replicas: [3, 4], isr: [3, 4] }));
   });
 
+  test("an unclean election may follow the completion in the same record, but cannot replace it", () => {
+    commit(change({ replicas: [3, 1, 2], addingReplicas: [3], removingReplicas: [2] }));
+    const election = change({ ...OVER, replicas: [3, 1], isr: [1], leader: 1 });
+    commit(change({ isr: [2] }));
+    expect(problem(election)).toBe(ENDED);
+    commit(change({ isr: [3], leader: 3 }), election);
+  });
+
   test("a reassignment may be cancelled", () => {
     commit(BEGIN, change({ ...OVER, replicas: [1, 2] }));
   });

@@ -43,7 +43,10 @@ export class Reassignments implements Invariant {
       adding: data.addingReplicas ?? before.adding,
       removing: data.removingReplicas ?? before.removing,
     };
-    const problem = problemOf(before, after);
+    // As in Apache, one record can complete a reassignment with the previous ISR, and then elect another replica uncleanly.
+    const isUnclean = data.isr?.length === 1 && data.isr[0] === data.leader && !before.isr.includes(data.leader);
+    const isCompletedFirst = isUnclean && problemOf(before, { ...after, isr: before.isr }) === null;
+    const problem = isCompletedFirst ? null : problemOf(before, after);
     if (problem !== null) {
       const fact = `partition ${key} at offset ${at}: ${problem}; before ${format(before)}, after ${format(after)}`;
       throw new InvariantBroken(this.name, fact);

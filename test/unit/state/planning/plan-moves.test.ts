@@ -5,7 +5,7 @@ import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { complete } from "../../../../src/base/steps.ts";
 import type { Goal, Plan } from "../../../../src/state/planning/plan.ts";
 import { planMoves } from "../../../../src/state/planning/plan-moves.ts";
-import { rackViolationTest } from "../../../../src/state/planning/rack-spread.ts";
+import { RackRule } from "../../../../src/state/planning/rack-spread.ts";
 import { addTopic, type BrokerInTest, clusterState, dirOf, uuid } from "../cluster-state.ts";
 import { movesOf, planIn } from "./random-clusters.ts";
 
@@ -181,7 +181,8 @@ describe("replication factor", () => {
       {
         partitionIndex: 2,
         reason: "out-of-sync",
-        message: expect.stringContaining("brokers 2, 3"),
+        message:
+          "The 2 remaining replicas must be in sync. Broker 2 is catching up. Broker 3 is catching up.",
       },
     ]);
   });
@@ -189,9 +190,9 @@ describe("replication factor", () => {
   test("a plan warns of mixed racks, of writes that a second replica blocks, and of tiered storage", () => {
     const configs = { "min.insync.replicas": "2", "remote.storage.enable": "true" };
     const plan = planIn(cluster([{ id: 1, rack: "a" }, { id: 2 }], [[1]], configs), factor(2));
-    expect(plan.warnings.slice(1)).toEqual([
+    expect([...plan.risks.map(({ message }) => message), ...plan.warnings.slice(1)]).toEqual([
+      expect.stringContaining("refuse producers with acks=all"),
       expect.stringContaining("broker.rack is not set on broker 2"),
-      expect.stringContaining("refuses writes with acks=all"),
       expect.stringContaining("1 topic with tiered storage"),
     ]);
   });
@@ -208,7 +209,7 @@ test.each([
   [factor(2, uuid(2)), ErrorCode.UNKNOWN_TOPIC_ID, "does not exist"],
 ])("the goal %j is refused with its reason", (goal, errorCode, reason) => {
   const state = cluster(inRacks("aaa"), [[1, 2]], { "min.insync.replicas": "2" });
-  expect(complete(planMoves(state.view(), goal))).toEqual({
+  expect(complete(planMoves(state.view(), goal))).toMatchObject({
     errorCode,
     message: expect.stringContaining(reason),
   });
@@ -225,6 +226,8 @@ test.each([
 ])(
   "with the racks %s, the replicas %j violate the rack rule: %s",
   (racks, replicas, isViolation) => {
-    expect(rackViolationTest(clusterState(inRacks(racks)).view())(replicas)).toBe(isViolation);
+    expect(new RackRule(clusterState(inRacks(racks)).view()).isViolation(replicas)).toBe(
+      isViolation,
+    );
   },
 );
