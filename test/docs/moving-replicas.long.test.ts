@@ -14,7 +14,7 @@ test("the commands that rebalance, raise a factor and decommission print the doc
   const shell = new GuideShell(onTestFinished, { QUORATE_URL: url });
   await shell.run(`export PATH=$PWD/ops:$PATH; cd ${testFolder()}; ln -s ${data} .quorate-demo`);
   const steps = stepsOf("docs/operating/moving-replicas.md", { 8080: httpPort });
-  expect(steps).toHaveLength(27);
+  expect(steps).toHaveLength(29);
   for (const step of steps) await shell.check(step);
   expect(
     await shell.run("quorate config list --topic page-views; quorate config list --broker 11"),
