@@ -1,45 +1,52 @@
-# Prometheus rules. Each keeps the labels of its target, so one file serves any number of quorums. See docs/operating/metrics.md.
+# Prometheus rules. One file serves any number of quorums, if each has a job of its own. See docs/operating/metrics.md.
 groups:
   - name: quorate
     rules:
       - alert: QuorumUnreachable
-        expr: up{job=~"quorate.*"} == 0
+        expr: max by (job, namespace) (up{job=~"quorate.*"}) == 0
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "Prometheus cannot read the metrics. The gateway is down, or it refuses the access token."
+          summary: "Prometheus cannot read the metrics. The gateway or all controllers are down, or they refuse the access token."
+      # A stopped controller has the alert ControllerDown instead.
+      - alert: TargetUnreachable
+        expr: up{job=~"quorate.*"} == 0 and on (job, namespace) min by (job, namespace) (quorate_controller_up) == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Prometheus cannot read the metrics of {{ $labels.instance }}, although all controllers run."
       - alert: NoActiveController
-        expr: count without (controller_id) (quorate_controller_up) unless max without (controller_id) (kafka_controller_kafkacontroller_activecontrollercount) == 1 unless sum without (controller_id) (quorate_controller_parked) > count without (controller_id) (quorate_controller_up) / 2
+        expr: count by (job, namespace) (quorate_controller_up) unless max by (job, namespace) (kafka_controller_kafkacontroller_activecontrollercount) == 1 unless avg by (job, namespace) (quorate_controller_parked) > 0.5
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "No controller is active, so metadata cannot be changed and brokers cannot start. Check quorate_controller_up."
       - alert: SeveralActiveControllers
-        expr: sum without (controller_id) (kafka_controller_kafkacontroller_activecontrollercount) > 1
+        expr: sum by (job, namespace) (kafka_controller_kafkacontroller_activecontrollercount) > 1
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "More than one controller has been active for longer than an election takes."
       - alert: OfflinePartitions
-        expr: max without (controller_id) (kafka_controller_kafkacontroller_offlinepartitionscount) > 0
+        expr: max by (job, namespace) (kafka_controller_kafkacontroller_offlinepartitionscount) > 0
         for: 2m
         labels: { severity: critical }
         annotations:
           summary: "Partitions without a leader can be neither written nor read. Their brokers are fenced or unregistered."
       - alert: UnderMinIsr
-        expr: max without (controller_id) (quorate_under_min_isr_partitions) > 0
+        expr: max by (job, namespace) (quorate_under_min_isr_partitions) > 0
         for: 2m
         labels: { severity: critical }
         annotations:
           summary: "Some partitions are under min ISR, and refuse producers with acks=all. quorate partition list --state under-min-isr shows which."
       - alert: AtMinIsr
-        expr: max without (controller_id) (quorate_at_min_isr_partitions) > 0
+        expr: max by (job, namespace) (quorate_at_min_isr_partitions) > 0
         for: 30m
         labels: { severity: warning }
         annotations:
           summary: "Some partitions are at min ISR, and will refuse producers with acks=all if one more replica fails. quorate partition list --state at-min-isr shows which."
       - alert: LongMaintenance
-        expr: max without (controller_id) (quorate_broker_maintenance) > 0
+        expr: max by (job, namespace, broker) (quorate_broker_maintenance) > 0
         for: 1h
         labels: { severity: warning }
         annotations:
@@ -51,7 +58,7 @@ groups:
         annotations:
           summary: "A certificate in the {{ $labels.store }} of listener {{ $labels.listener }} has expired, or expires within 7 days. See docs/operating/tls.md#renewal."
       - alert: FencedBrokers
-        expr: max without (controller_id) (kafka_controller_kafkacontroller_fencedbrokercount) > 0
+        expr: max by (job, namespace) (kafka_controller_kafkacontroller_fencedbrokercount) > 0
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -63,155 +70,156 @@ groups:
         annotations:
           summary: "Controller {{ $labels.controller_id }} has lost its storage and does not vote. Run quorate voter replace with its id. See docs/operating/runbook.md#replace-a-lost-controller."
       - alert: OperationStalled
-        expr: max without (controller_id) (quorate_operation_stalled) == 1
+        expr: max by (job, namespace) (quorate_operation_stalled) == 1
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "An operation that moves replicas makes no progress. quorate reassignment list names the reason."
       - alert: OperationPaused
-        expr: max without (controller_id) (quorate_operation_paused) == 1
+        expr: max by (job, namespace) (quorate_operation_paused) == 1
         for: 1h
         labels: { severity: warning }
         annotations:
           summary: "An operation that moves replicas has been paused for an hour. quorate reassignment list names the reason."
       - alert: VoterBehind
-        expr: max without (controller_id) (quorate_voter_lag_records) > 1000
+        expr: max by (job, namespace, voter_id) (quorate_voter_lag_records) > 1000
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "Voter {{ $labels.voter_id }} does not keep up and may be unable to replace the leader."
       - alert: SlowCommits
-        expr: histogram_quantile(0.99, sum without (controller_id) (rate(quorate_commit_latency_seconds_bucket[5m]))) > 0.5
+        expr: histogram_quantile(0.99, sum by (job, namespace, le) (rate(quorate_commit_latency_seconds_bucket[5m]))) > 0.5
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "A majority of the controllers is slow to store records."
       - alert: FrequentElections
-        expr: max without (controller_id) (increase(kafka_controller_kafkacontroller_newactivecontrollerscount[10m])) > 5
+        expr: max by (job, namespace) (increase(kafka_controller_kafkacontroller_newactivecontrollerscount[10m])) > 5
         labels: { severity: warning }
         annotations:
           summary: "The quorum elects a new leader again and again. quorate_leader_changes_total has the causes."
       - alert: UncleanElections
-        expr: max without (controller_id) (increase(kafka_controller_controllerstats_uncleanleaderelections_total[10m])) > 0
+        expr: max by (job, namespace) (increase(kafka_controller_controllerstats_uncleanleaderelections_total[10m])) > 0
         labels: { severity: warning }
         annotations:
           summary: "An unclean election has chosen a partition leader that may lack acknowledged records."
   # One rule for each fault. A repair can end between two scrapes, so a rule fires until 15 minutes after the start of a fault.
+  # Each machine reports the faults of all controllers, so the rules group the targets.
   - name: quorate-faults
     rules:
       - alert: StateDamaged
-        expr: quorate_controller_fault{fault="state-damaged"} == 1 or increase(quorate_controller_faults_total{fault="state-damaged"}[15m]) > 0
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="state-damaged"} == 1 or increase(quorate_controller_faults_total{fault="state-damaged"}[15m]) > 0)
         labels: { severity: warning }
         annotations:
           summary: "Controller {{ $labels.controller_id }} has found a damaged row of the metadata, and rebuilds its state. See docs/operating/faults.md#state-damaged."
       - alert: LogDamaged
-        expr: quorate_controller_fault{fault="log-damaged"} == 1 or increase(quorate_controller_faults_total{fault="log-damaged"}[15m]) > 0
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="log-damaged"} == 1 or increase(quorate_controller_faults_total{fault="log-damaged"}[15m]) > 0)
         labels: { severity: warning }
         annotations:
           summary: "Controller {{ $labels.controller_id }} has found damage in its log or a snapshot, and needs an intact leader. See docs/operating/faults.md#log-damaged."
       - alert: StorageLost
-        expr: quorate_controller_fault{fault="storage-lost"} == 1 or increase(quorate_controller_faults_total{fault="storage-lost"}[15m]) > 0
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="storage-lost"} == 1 or increase(quorate_controller_faults_total{fault="storage-lost"}[15m]) > 0)
         labels: { severity: warning }
         annotations:
           summary: "Controller {{ $labels.controller_id }} has lost stored data, and needs the other controllers to rejoin. See docs/operating/faults.md#storage-lost."
       - alert: StorageCopied
-        expr: quorate_controller_fault{fault="storage-copied"} == 1 or increase(quorate_controller_faults_total{fault="storage-copied"}[15m]) > 0
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="storage-copied"} == 1 or increase(quorate_controller_faults_total{fault="storage-copied"}[15m]) > 0)
         labels: { severity: warning }
         annotations:
           summary: "Controller {{ $labels.controller_id }} runs on an older copy of its storage or is a clone, and does not vote until it is repaired. See docs/operating/faults.md#storage-copied."
       - alert: RepairBlocked
-        expr: quorate_controller_fault{fault="repair-blocked"} == 1 or increase(quorate_controller_faults_total{fault="repair-blocked"}[15m]) > 0
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="repair-blocked"} == 1 or increase(quorate_controller_faults_total{fault="repair-blocked"}[15m]) > 0)
         labels: { severity: critical }
         annotations:
           summary: "Controller {{ $labels.controller_id }} cannot repair its storage without an operator. See docs/operating/faults.md#repair-blocked."
       - alert: CommittedRecordsLost
-        expr: quorate_controller_fault{fault="committed-records-lost"} == 1 or increase(quorate_controller_faults_total{fault="committed-records-lost"}[15m]) > 0
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="committed-records-lost"} == 1 or increase(quorate_controller_faults_total{fault="committed-records-lost"}[15m]) > 0)
         labels: { severity: critical }
         annotations:
           summary: "Controller {{ $labels.controller_id }} knew committed records that the leader lacks. Acknowledged changes are lost. See docs/operating/faults.md#committed-records-lost."
       - alert: StateDiverged
-        expr: quorate_controller_fault{fault="state-diverged"} == 1 or increase(quorate_controller_faults_total{fault="state-diverged"}[15m]) > 0
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="state-diverged"} == 1 or increase(quorate_controller_faults_total{fault="state-diverged"}[15m]) > 0)
         labels: { severity: critical }
         annotations:
           summary: "Controller {{ $labels.controller_id }} has different metadata than the majority, even after a repair. See docs/operating/faults.md#state-diverged."
       - alert: RecordRejected
-        expr: quorate_controller_fault{fault="record-rejected"} == 1 or increase(quorate_controller_faults_total{fault="record-rejected"}[15m]) > 0
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="record-rejected"} == 1 or increase(quorate_controller_faults_total{fault="record-rejected"}[15m]) > 0)
         labels: { severity: warning }
         annotations:
           summary: "Controller {{ $labels.controller_id }} cannot apply a record of the leader. See docs/operating/faults.md#record-rejected."
       - alert: CommitStalled
-        expr: quorate_controller_fault{fault="commit-stalled"} == 1 or increase(quorate_controller_faults_total{fault="commit-stalled"}[15m]) > 0
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="commit-stalled"} == 1 or increase(quorate_controller_faults_total{fault="commit-stalled"}[15m]) > 0)
         labels: { severity: warning }
         annotations:
           summary: "Controller {{ $labels.controller_id }} has resigned because no majority has stored its records. See docs/operating/faults.md#commit-stalled."
       - alert: ClockSkewed
-        expr: quorate_controller_fault{fault="clock-skewed"} == 1 or increase(quorate_controller_faults_total{fault="clock-skewed"}[15m]) > 0
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="clock-skewed"} == 1 or increase(quorate_controller_faults_total{fault="clock-skewed"}[15m]) > 0)
         labels: { severity: warning }
         annotations:
           summary: "Controller {{ $labels.controller_id }} has a clock that is far from those of the others. See docs/operating/faults.md#clock-skewed."
       - alert: PropertiesDiffer
-        expr: quorate_controller_fault{fault="properties-differ"} == 1 or increase(quorate_controller_faults_total{fault="properties-differ"}[15m]) > 0
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="properties-differ"} == 1 or increase(quorate_controller_faults_total{fault="properties-differ"}[15m]) > 0)
         labels: { severity: warning }
         annotations:
           summary: "Controller {{ $labels.controller_id }} and another one differ in properties that protect the cluster. See docs/operating/faults.md#properties-differ."
       - alert: PeerRefused
-        expr: quorate_controller_fault{fault="peer-refused"} == 1 or increase(quorate_controller_faults_total{fault="peer-refused"}[15m]) > 0
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="peer-refused"} == 1 or increase(quorate_controller_faults_total{fault="peer-refused"}[15m]) > 0)
         labels: { severity: warning }
         annotations:
           summary: "Controller {{ $labels.controller_id }} and another voter do not accept each other. See docs/operating/faults.md#peer-refused."
       - alert: QuorumConflict
-        expr: quorate_controller_fault{fault="quorum-conflict"} == 1 or increase(quorate_controller_faults_total{fault="quorum-conflict"}[15m]) > 0
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="quorum-conflict"} == 1 or increase(quorate_controller_faults_total{fault="quorum-conflict"}[15m]) > 0)
         labels: { severity: critical }
         annotations:
           summary: "Controller {{ $labels.controller_id }} has found a second quorum of this cluster. See docs/operating/faults.md#quorum-conflict."
       # A leader that has just been replaced can report this fault for a moment.
       - alert: BrokerAhead
-        expr: quorate_controller_fault{fault="broker-ahead"} == 1
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="broker-ahead"} == 1)
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "Controller {{ $labels.controller_id }} sends no records to brokers that have newer metadata. See docs/operating/faults.md#broker-ahead."
       # Applications do not notice a short loss of the link.
       - alert: BrokersSilent
-        expr: quorate_controller_fault{fault="brokers-silent"} == 1
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="brokers-silent"} == 1)
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "Controller {{ $labels.controller_id }} has lost contact with all brokers, and has suspended fencing. See docs/operating/faults.md#brokers-silent."
       - alert: ReplicaEmptied
-        expr: quorate_controller_fault{fault="replica-emptied"} == 1
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="replica-emptied"} == 1)
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "Partitions stay offline, because the replica that could lead has lost its disk. See docs/operating/faults.md#replica-emptied."
       - alert: DiskFull
-        expr: quorate_controller_fault{fault="disk-full"} == 1 or increase(quorate_controller_faults_total{fault="disk-full"}[15m]) > 0
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="disk-full"} == 1 or increase(quorate_controller_faults_total{fault="disk-full"}[15m]) > 0)
         labels: { severity: critical }
         annotations:
           summary: "Controller {{ $labels.controller_id }} cannot write: the disk is full. See docs/operating/faults.md#disk-full."
       - alert: DiskReadOnly
-        expr: quorate_controller_fault{fault="disk-read-only"} == 1 or increase(quorate_controller_faults_total{fault="disk-read-only"}[15m]) > 0
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="disk-read-only"} == 1 or increase(quorate_controller_faults_total{fault="disk-read-only"}[15m]) > 0)
         labels: { severity: critical }
         annotations:
           summary: "Controller {{ $labels.controller_id }} cannot write: the file system is read-only. See docs/operating/faults.md#disk-read-only."
       - alert: DiskFailed
-        expr: quorate_controller_fault{fault="disk-failed"} == 1 or increase(quorate_controller_faults_total{fault="disk-failed"}[15m]) > 0
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="disk-failed"} == 1 or increase(quorate_controller_faults_total{fault="disk-failed"}[15m]) > 0)
         labels: { severity: critical }
         annotations:
           summary: "Controller {{ $labels.controller_id }} cannot read or write its database file. See docs/operating/faults.md#disk-failed."
       - alert: RestartLoop
-        expr: quorate_controller_fault{fault="restart-loop"} == 1 or increase(quorate_controller_faults_total{fault="restart-loop"}[15m]) > 0
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="restart-loop"} == 1 or increase(quorate_controller_faults_total{fault="restart-loop"}[15m]) > 0)
         labels: { severity: critical }
         annotations:
           summary: "Controller {{ $labels.controller_id }} fails again and again. See docs/operating/faults.md#restart-loop."
       - alert: TimersStopped
-        expr: quorate_controller_fault{fault="timers-stopped"} == 1 or increase(quorate_controller_faults_total{fault="timers-stopped"}[15m]) > 0
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="timers-stopped"} == 1 or increase(quorate_controller_faults_total{fault="timers-stopped"}[15m]) > 0)
         labels: { severity: critical }
         annotations:
           summary: "The timers of controller {{ $labels.controller_id }} have stopped, so it fences no dead broker. See docs/operating/faults.md#timers-stopped."
       # Restarts are routine, so only a lasting fault fires.
       - alert: ControllerDown
-        expr: quorate_controller_fault{fault="controller-down"} == 1
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="controller-down"} == 1)
         for: 5m
         labels: { severity: warning }
         annotations:

@@ -110,7 +110,7 @@ function httpFindings({ diagnostics, url }: MeasuredFacts): Finding[] {
     !is_authentication_required &&
       `Processes on the machine of the gateway can use the API without a token. Set ${AUTHENTICATION_REQUIRED}=true.`,
     !has_authorizer &&
-      "Every user has all permissions. Set authorizer.class.name, and restart all controllers with it (docs/operating/access-control.md).",
+      "Every user can change the metadata, even if the brokers have an authorizer. Set authorizer.class.name, and restart all controllers with it (docs/operating/access-control.md).",
     protocol === "http:" &&
       !isLoopbackName(hostname) &&
       "This URL sends access tokens without encryption. Use https.",

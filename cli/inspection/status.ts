@@ -31,6 +31,9 @@ export interface Status {
   readonly lines: readonly string[];
 }
 
+const NO_VOTERS =
+  "No active controller. This controller knows no voters, and has found no leader at controller.quorum.bootstrap.servers. If the quorum is static, set controller.quorum.voters on every controller, and restart them.";
+
 export function statusOutput({ health, problems, responses, lines }: Status): Output {
   return { value: { health, problems, ...responses }, lines };
 }
@@ -95,7 +98,10 @@ function statusWithoutLeader(members: KafkaQuorumMemberList): Status {
       ? [id, "no response", "-", "-"]
       : [id, state.role, state.leader_epoch, state.log_end_offset],
   );
-  const summary = `No active controller. Responding: ${responding} of ${data.length} controllers. An election needs ${majority}.`;
+  const summary =
+    data.length === 0
+      ? NO_VOTERS
+      : `No active controller. Responding: ${responding} of ${data.length} controllers. An election needs ${majority}.`;
   const reasons = [...withholdSentences(members), ...memberProblems(members)];
   const lines = [
     summary,

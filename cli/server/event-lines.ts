@@ -20,6 +20,8 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
     `${principal} lacks ${operation} on ${resource} for ${request}`,
   "authentication-failed": ({ host, listener, user, reason }) =>
     `${host} failed to authenticate${user === undefined ? "" : ` as ${user}`} on listener ${listener}: ${reason}`,
+  "forwarded-request-refused": ({ host, reason }) =>
+    `a request that ${host} has forwarded is refused: ${reason}`,
   "voter-refused": ({ host, voterId, reason }) =>
     `${host} cannot act as voter ${voterId}: ${reason}`,
   "replaced-secret-used": ({ host, tokenId, principal, revoked }) =>

@@ -1427,9 +1427,10 @@ export class GatewayEndpoints extends Area {
   }
 
   /**
-   * Get the metrics of all controllers. In Prometheus format. Metrics that Apache Kafka's
+   * Get the metrics of the controllers. In Prometheus format. Metrics that Apache Kafka's
    * KRaft controllers have, have the same names. A controller that does not respond within 2 s
-   * has quorate_controller_up 0.
+   * has quorate_controller_up 0. A controller on its own machine returns its own values, and
+   * of the others only whether they are up, their uptime and their faults.
    * @returns The metrics, in the text exposition format 0.0.4.
    */
   metrics(options: common.CallOptions = {}): Promise<ApiResponse<string>> {

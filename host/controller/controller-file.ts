@@ -12,6 +12,7 @@ import {
 import {
   type ControllerConfig,
   controllerConfig,
+  WITHOUT_AUTHORIZER,
 } from "../../src/controller/config/controller-config.ts";
 import { hasEffect } from "../../src/controller/properties/ignored-properties.ts";
 import type { Properties } from "../../src/controller/properties/listeners.ts";
@@ -86,6 +87,8 @@ export function controllerFileOf(written: Properties): ControllerFile {
   const properties = localProperties({
     [AUTHENTICATION_REQUIRED]: String(!isLocal),
     [ADDRESS_HEADER]: CLIENT_ADDRESS_HEADER,
+    // Kafka's default. Brokers measure their metadata lag by the age of the last record.
+    "metadata.max.idle.interval.ms": "500",
     ...Object.fromEntries(given),
     "advertised.listeners": advertised.join(),
   });
@@ -100,6 +103,8 @@ export function controllerFileOf(written: Properties): ControllerFile {
   if (problem !== null) throw new Error(problem);
   const exposures = networkWarnings(node, config, properties);
   const warnings = [...exposures, ...missingJaasWarnings(given)];
+  if (!config.authorizerEnabled && node.listeners.some(({ host }) => !isLoopback(host)))
+    warnings.push(`authorizer.class.name is not set. ${WITHOUT_AUTHORIZER}`);
   reportIgnoredProperties(given, node, (line) => warnings.push(line));
   const directories = [node.metadataLogDir, ...node.logDirs].map((one) => resolve(one));
   const isSecured =

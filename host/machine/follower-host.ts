@@ -54,8 +54,7 @@ const OTHER_FOLDER = "Use --data for another folder.";
 const PROCESS_NAME = "workerd";
 
 const FOLLOWER_PROPERTIES = {
-  // A week of the two NoOpRecords that Apache's controllers write each second, and the usual history.
-  "quorate.history.records": "1500000",
+  // More than a week of the two NoOpRecords that Apache's controllers write each second.
   "metadata.max.retention.bytes": "1073741824",
   "metadata.log.max.snapshot.interval.ms": "86400000",
   // No election waits for a follower, and it may be far from its cluster.

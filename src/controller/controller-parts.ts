@@ -38,6 +38,7 @@ import { LocalMetadata } from "./metadata/local-metadata.ts";
 import type { NodeStores } from "./node-stores.ts";
 import { ElectionHistory } from "./quorum/election-history.ts";
 import { isHosted } from "./quorum/hosted-quorum.ts";
+import { IdleRuns } from "./reads/idle-runs.ts";
 import { AuditLog } from "./reporting/audit-log.ts";
 import type { ControllerMetrics } from "./reporting/controller-metrics.ts";
 import { DenialLog } from "./reporting/denial-log.ts";
@@ -113,7 +114,8 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   const logs = { events, faults, denials: new DenialLog(), audit: new AuditLog() };
   const quorum = { replica, metadata, leadership, scheduler, peerMessages, apachePeers };
   const listenerChecks = listenerChecksOf(settings, options);
-  const core = { settings, clock, budget, memory, prng, metrics, ...quorum, ...logs };
+  const idleRuns = idleRunsOf(settings, log, options);
+  const core = { settings, clock, idleRuns, budget, memory, prng, metrics, ...quorum, ...logs };
   const callers = new Callers(core);
   const authentication = new ApiAuthentication({ ...core, callers });
   const dispatcher = new RequestDispatcher({ ...core, authentication });
@@ -160,6 +162,15 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
 function listenerChecksOf({ document, membership }: Settings, { checksListeners }: BuildOptions) {
   const advertisedHost = isHosted(document) ? "localhost" : (membership.endpoints[0]?.host ?? "");
   return new ListenerChecks(checksListeners && !document.isFollower ? { advertisedHost } : null);
+}
+
+/** The index reads the whole log after each start, so a log without periodic NoOpRecords gets none. */
+function idleRunsOf({ document, config }: Settings, log: ApplyingLog, options: BuildOptions) {
+  const isPeriodic = document.isFollower === true || config.metadataMaxIdleIntervalMs > 0;
+  const { apachePeers } = options.peerMessages;
+  // A voter that has postponed its repair is needed for an election. Reading the damaged part would stop it again.
+  const isIntact = options.damage === null;
+  return new IdleRuns(log, options.budget, () => isIntact && (isPeriodic || apachePeers.wasMixed));
 }
 
 /** What Raft needs to know from the connections to other controllers. */

@@ -12,7 +12,7 @@ import { LiveGateway } from "../unit/gateway/live-gateway.ts";
 const RULES = join(ROOT, "ops/alerts.yml");
 
 /** The current metrics of a gateway, constant for 20 minutes. */
-async function seriesOf(instance: string, gateway: LiveGateway, certificateDays = 8) {
+async function seriesOf(quorum: string, gateway: LiveGateway, certificateDays = 8) {
   // The clock of promtool begins at 0.
   const expiry = {
     listener: "CONTROLLER",
@@ -22,7 +22,7 @@ async function seriesOf(instance: string, gateway: LiveGateway, certificateDays 
   const headers = { [CERTIFICATES_HEADER]: JSON.stringify([expiry]) };
   const text = await (await gateway.raw("/metrics", { headers })).text();
   return [...text.matchAll(/^(\w+)\{(.*)\} ([\d.]+)$/gm)].map(([, name, labels, value]) => ({
-    series: `${name}{job="quorate",instance="${instance}",${labels}}`,
+    series: `${name}{job="quorate-${quorum}",instance="${gateway.nearestId ?? "gateway"}",${labels}}`,
     values: `${value}+0x20`,
   }));
 }
@@ -49,6 +49,19 @@ function expectResults(
   expect(status, `${error ?? ""}${stdout}${stderr}`).toBe(0);
 }
 
+/** The queries of the dashboard for a job, by the title of their panel. */
+function panelQueries(job: string): Map<string, string> {
+  const { panels } = JSON.parse(readFileSync(join(ROOT, "ops/grafana-dashboard.json"), "utf8"));
+  return new Map(
+    (panels as { title: string; targets: [{ expr: string }] }[]).map(
+      ({ title, targets: [{ expr }] }) => [
+        title,
+        expr.replaceAll("$job", job).replaceAll("$__rate_interval", "5m"),
+      ],
+    ),
+  );
+}
+
 async function healthy(): Promise<LiveGateway> {
   const gateway = LiveGateway.formatted();
   await gateway.join(11);
@@ -65,29 +78,70 @@ test("alerts name only the quorums that are down, unreachable or have an empty c
     empty.cluster.api(id, { kind: "format", document: empty.cluster.document });
   empty.cluster.run(10_000);
   const gateways = Object.entries({ first: await healthy(), second: await healthy(), down, empty });
-  const series = await Promise.all(
-    gateways.map(([instance, gateway]) => seriesOf(instance, gateway)),
-  );
+  const series = await Promise.all(gateways.map(([quorum, gateway]) => seriesOf(quorum, gateway)));
   expectResults(
-    [...series.flat(), { series: 'up{job="quorate",instance="gone"}', values: "0+0x20" }],
+    [...series.flat(), { series: 'up{job="quorate-gone",instance="gateway"}', values: "0+0x20" }],
     {
-      'max by (alertname, instance) (ALERTS{alertstate="firing"})': [
-        '{alertname="NoActiveController",instance="down"}',
-        '{alertname="ControllerDown",instance="down"}',
-        '{alertname="ControllerEmpty",instance="empty"}',
-        '{alertname="QuorumUnreachable",instance="gone"}',
+      'max by (alertname, job) (ALERTS{alertstate="firing"})': [
+        '{alertname="NoActiveController",job="quorate-down"}',
+        '{alertname="ControllerDown",job="quorate-down"}',
+        '{alertname="ControllerEmpty",job="quorate-empty"}',
+        '{alertname="QuorumUnreachable",job="quorate-gone"}',
       ],
     },
   );
+});
+
+/** Each controller is a target. Prometheus cannot read those in `unreachable`. */
+async function machinesOf(quorum: string, gateway: LiveGateway, unreachable: readonly number[]) {
+  const series = [];
+  for (const id of gateway.ids()) {
+    const isUp = !unreachable.includes(id);
+    gateway.nearestId = id;
+    series.push({
+      series: `up{job="quorate-${quorum}",instance="${id}"}`,
+      values: `${Number(isUp)}+0x20`,
+    });
+    if (isUp) series.push(...(await seriesOf(quorum, gateway)));
+  }
+  return series;
+}
+
+test("on machines each alert fires once, and one stopped controller is only a warning", async () => {
+  const gateway = await healthy();
+  const leader = gateway.cluster.leader();
+  const follower = (leader % 3) + 1;
+  const series = [
+    ...(await machinesOf("healthy", gateway, [])),
+    ...(await machinesOf("firewalled", gateway, [follower])),
+    ...(await machinesOf("gone", gateway, gateway.ids())),
+  ];
+  gateway.kill(follower);
+  series.push(...(await machinesOf("one", gateway, [follower])));
+  gateway.kill(leader);
+  gateway.cluster.run(5000);
+  series.push(...(await machinesOf("two", gateway, [leader, follower])));
+  expectResults(series, {
+    'count by (alertname, job, controller_id, severity) (ALERTS{alertstate="firing"})': [
+      '{alertname="TargetUnreachable",job="quorate-firewalled",severity="warning"}',
+      '{alertname="QuorumUnreachable",job="quorate-gone",severity="critical"}',
+      `{alertname="ControllerDown",job="quorate-one",controller_id="${follower}",severity="warning"}`,
+      `{alertname="ControllerDown",job="quorate-two",controller_id="${follower}",severity="warning"}`,
+      `{alertname="ControllerDown",job="quorate-two",controller_id="${leader}",severity="warning"}`,
+      '{alertname="NoActiveController",job="quorate-two",severity="critical"}',
+    ],
+    [panelQueries("quorate-one").get("Controllers down or empty") ?? ""]: ["{}"],
+    [panelQueries("quorate-one").get("Active controllers") ?? ""]: ["{}"],
+  });
 });
 
 test("a certificate fires its alert in the last week before it expires", async () => {
   const gateway = await healthy();
   const series = await Promise.all([0, 7, 8].map((days) => seriesOf(`${days}`, gateway, days)));
   expectResults(series.flat(), {
-    'max by (alertname, instance) (ALERTS{alertstate="firing"})': [
-      '{alertname="CertificateExpiring",instance="0"}',
-      '{alertname="CertificateExpiring",instance="7"}',
+    'max by (alertname, job) (ALERTS{alertstate="firing"})': [
+      '{alertname="CertificateExpiring",job="quorate-0"}',
+      '{alertname="CertificateExpiring",job="quorate-7"}',
     ],
   });
 });
@@ -101,8 +155,8 @@ test("an operation fires an alert once the destination of a move is gone", async
   const copying = await seriesOf("copying", gateway);
   await gateway.ask("POST", "/brokers/12:unregister");
   expectResults([...copying, ...(await seriesOf("stalled", gateway))], {
-    'max by (alertname, instance) (ALERTS{alertstate="firing",alertname=~"Operation.*"})': [
-      '{alertname="OperationStalled",instance="stalled"}',
+    'max by (alertname, job) (ALERTS{alertstate="firing",alertname=~"Operation.*"})': [
+      '{alertname="OperationStalled",job="quorate-stalled"}',
     ],
   });
 });
@@ -112,8 +166,7 @@ const alertOf = (fault: string): string =>
 
 test("each fault fires its own alert while it lasts, and after a repair between two scrapes", () => {
   const series = FAULT_NAMES.flatMap((fault) => {
-    const labels = (when: string) =>
-      `{instance="${fault} ${when}",controller_id="2",fault="${fault}"}`;
+    const labels = (when: string) => `{job="${fault} ${when}",controller_id="2",fault="${fault}"}`;
     return [
       { series: `quorate_controller_fault${labels("lasts")}`, values: "1+0x20" },
       { series: `quorate_controller_fault${labels("repaired")}`, values: "0+0x20" },
@@ -125,16 +178,13 @@ test("each fault fires its own alert while it lasts, and after a repair between 
     (["controller-down", "broker-ahead", "brokers-silent", "replica-emptied"].includes(fault)
       ? ["lasts"]
       : ["lasts", "repaired"]
-    ).map((when) => `{alertname="${alertOf(fault)}",instance="${fault} ${when}"}`),
+    ).map((when) => `{alertname="${alertOf(fault)}",job="${fault} ${when}"}`),
   );
-  expectResults(series, { 'max by (alertname, instance) (ALERTS{alertstate="firing"})': firing });
+  expectResults(series, { 'max by (alertname, job) (ALERTS{alertstate="firing"})': firing });
 });
 
 test("every query of the dashboard and every metric in an alert rule has data", async () => {
-  const { panels } = JSON.parse(readFileSync(join(ROOT, "ops/grafana-dashboard.json"), "utf8"));
-  const queries = (panels as { targets: [{ expr: string }] }[]).map(({ targets: [{ expr }] }) =>
-    expr.replaceAll("$instance", "first").replaceAll("$__rate_interval", "5m"),
-  );
+  const queries = panelQueries("quorate-first").values();
   const metrics = readFileSync(RULES, "utf8").match(/(kafka|quorate)_\w+/g) ?? [];
   const results = [...queries, ...metrics].map((query) => [`group(${query})`, ["{}"]]);
   expectResults(await seriesOf("first", await healthy()), Object.fromEntries(results));

@@ -19,8 +19,7 @@ const AUTHORIZER = "authorizer.class.name";
 // These two refusals do not say what to do on a running cluster.
 const MECHANISM_REMEDY =
   "Other listeners of the brokers can keep it. If the nodes use it towards the controllers, first move them to a supported mechanism or to client certificates.";
-const AUTHORIZER_REMEDY =
-  "Express its rules as ACLs, and change the class on the controllers first.";
+const AUTHORIZER_REMEDY = "Create the ACLs and change the class on Apache's controllers first.";
 
 interface CheckedProperties {
   /** One line for each, with its remedy. */

@@ -3,8 +3,6 @@
 import { present } from "../../base/assert.ts";
 import { ipText } from "../../base/ip-address.ts";
 import { WILDCARD_PRINCIPAL } from "../../protocol/acl-vocabulary.ts";
-import { decode } from "../../protocol/codec.ts";
-import { defaultPrincipalData } from "../../protocol/messages/connection.ts";
 import { allows, DENIED_BY_DEFAULT, decidingRule } from "../../state/acls/standard-authorizer.ts";
 import { ANONYMOUS } from "../../state/model/principal.ts";
 import type { RequestIdentity } from "../api/request-identity.ts";
@@ -39,6 +37,13 @@ export interface ConnectionClient {
     | "delegation-token";
   /** See `TokenOwner`. */
   readonly isSecretReplaced?: boolean;
+}
+
+/** The principal of a broker's client, with the fields of Kafka's DefaultPrincipalData. */
+export interface ForwardedPrincipal {
+  readonly type: string;
+  readonly name: string;
+  readonly tokenAuthenticated: boolean;
 }
 
 /** The parts of a Kafka request that logs show. */
@@ -103,22 +108,20 @@ export class Callers {
     return this.#create({ kind: "token", tokenId, requestId, ...identity }, request);
   }
 
-  /**
-   * The client whose request a broker has forwarded in an Envelope (KIP-590). `principal` and `address` have been validated.
-   * The principal is serialized as DefaultKafkaPrincipalBuilder does it: two bytes of version, then DefaultPrincipalData.
-   */
+  /** The client whose request a broker has forwarded in an Envelope (KIP-590). `address` has been validated. */
   ofEnvelope(
     forwardedBy: Caller,
-    { principal, address }: { readonly principal: Uint8Array; readonly address: Uint8Array },
+    {
+      principal,
+      address,
+    }: { readonly principal: ForwardedPrincipal; readonly address: Uint8Array },
     { request, clientId }: RequestHeader,
   ): Caller {
-    const version = ((principal[0] ?? 0) << 8) | (principal[1] ?? 0);
-    const data = decode(defaultPrincipalData, version, principal.subarray(2));
     const identity = {
-      principal: `${data.type}:${data.name}`,
+      principal: `${principal.type}:${principal.name}`,
       host: present(ipText(address), "The address of an Envelope has been checked"),
       // The broker has checked that its connection is not plaintext.
-      mayRequestTokens: !data.tokenAuthenticated,
+      mayRequestTokens: !principal.tokenAuthenticated,
     };
     return this.#create({ kind: "connection", clientId, forwardedBy, ...identity }, request);
   }

@@ -19,7 +19,7 @@ import { voterPrincipals } from "../properties/voter-principals.ts";
 
 /**
  * Names and defaults are Kafka's, except for the properties that begin with `quorate.`, and for the default of
- * `metadata.max.idle.interval.ms`: brokers get every commit immediately here, so no NoOpRecord is needed.
+ * `metadata.max.idle.interval.ms`: Cloudflare bills every write. `quorate controller` passes Kafka's default.
  */
 export interface ControllerConfig {
   /** authorizer.class.name: whether ACLs are enforced. */
@@ -132,6 +132,8 @@ export const DEPLOYMENT_ID_PROPERTY = "quorate.deployment.id";
 const ADDRESS_HEADER = "quorate.http.client.address.header";
 const NEVER = Number.POSITIVE_INFINITY;
 export const STANDARD_AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+export const WITHOUT_AUTHORIZER =
+  "Brokers do not authorize the changes that they forward, even if they have an authorizer. Without one on the controllers, every client can delete topics, and change configs, ACLs and passwords.";
 
 /** Parses and validates properties. Throws a RangeError with the invalid property and the allowed values. */
 export function controllerConfig(given: Readonly<Record<string, string>> = {}): ControllerConfig {
@@ -225,8 +227,9 @@ function snapshotConfig(integer: (name: IntegerName) => number): SnapshotConfig 
 function authorizerEnabled(className: string): boolean {
   if (className === "") return false;
   if (className === STANDARD_AUTHORIZER) return true;
-  const expected = `expected ${STANDARD_AUTHORIZER} or no value`;
-  throw new RangeError(`Invalid authorizer.class.name=${className}: ${expected}`);
+  throw new RangeError(
+    `Invalid authorizer.class.name=${className}: Quorate cannot run this Java code. ${WITHOUT_AUTHORIZER} The only safe replacement is ${STANDARD_AUTHORIZER}, with its rules as ACLs (docs/operating/access-control.md).`,
+  );
 }
 
 /** Kafka's authorizer parses its properties itself, with other rules than those for the types of properties. */

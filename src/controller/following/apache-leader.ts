@@ -3,7 +3,6 @@
  * linearizable if it waits for the high watermark that the leader has after its arrival, and a majority still follows that leader.
  */
 
-import type { WorkBudget } from "../../base/work-budget.ts";
 import { type Position, positionIn, positionRequest } from "../../raft/kafka-substitutes.ts";
 import { majorityOf } from "../../raft/progress/high-watermark.ts";
 import type { Replica } from "../../raft/replica.ts";
@@ -14,7 +13,6 @@ import type { PeerMessages } from "../health/peer-messages.ts";
 import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import type { ElectionHistory } from "../quorum/election-history.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
-import { IdleRuns } from "../reads/idle-runs.ts";
 import { type Described, describeAtLeader } from "./leader-description.ts";
 
 interface ApacheLeaderParts {
@@ -23,7 +21,6 @@ interface ApacheLeaderParts {
   readonly metadata: LocalMetadata;
   readonly peerMessages: PeerMessages;
   readonly elections: ElectionHistory;
-  readonly budget: WorkBudget;
   readonly scheduler: { readonly nowMs: number };
 }
 
@@ -57,8 +54,6 @@ const DESCRIPTION_DENIED: ApiFailure = {
 
 export class ApacheLeader {
   readonly #parts: ApacheLeaderParts;
-  /** Empty unless the quorum was mixed. */
-  readonly idleRuns: IdleRuns;
   #waiting: WaitingRead[] = [];
   /** Oldest first. Only the last one can have a request in flight. */
   #rounds: Round[] = [];
@@ -66,7 +61,6 @@ export class ApacheLeader {
 
   constructor(parts: ApacheLeaderParts) {
     this.#parts = parts;
-    this.idleRuns = new IdleRuns(parts.metadata.log, parts.budget);
   }
 
   get id(): number {
@@ -108,8 +102,7 @@ export class ApacheLeader {
 
   /** To be called after each event. */
   settle(nowMs: number): void {
-    const { replica, peerMessages } = this.#parts;
-    if (peerMessages.apachePeers.wasMixed) this.idleRuns.scan();
+    const { replica } = this.#parts;
     if (this.#rounds.length === 0 && this.#waiting.length === 0) return;
     const rounds = this.#rounds;
     this.#rounds = [];
@@ -122,7 +115,6 @@ export class ApacheLeader {
   }
 
   nextDeadlineMs(): number {
-    if (this.#parts.peerMessages.apachePeers.wasMixed && this.idleRuns.hasWork) return 0;
     return this.#rounds[0]?.deadlineMs ?? Number.POSITIVE_INFINITY;
   }
 

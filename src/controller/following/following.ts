@@ -4,7 +4,6 @@
  */
 
 import { DamageError } from "../../base/damage-error.ts";
-import type { WorkBudget } from "../../base/work-budget.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { METADATA_FEATURE } from "../../state/features/metadata-version.ts";
 import type { ApiFailure } from "../api/api.ts";
@@ -14,7 +13,6 @@ import type { Settings } from "../config/settings.ts";
 import type { PeerMessages } from "../health/peer-messages.ts";
 import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import type { ElectionHistory } from "../quorum/election-history.ts";
-import { IdleRuns } from "../reads/idle-runs.ts";
 import { type Described, describeAtLeader } from "./leader-description.ts";
 
 interface FollowingParts {
@@ -23,7 +21,6 @@ interface FollowingParts {
   readonly metadata: LocalMetadata;
   readonly peerMessages: PeerMessages;
   readonly elections: ElectionHistory;
-  readonly budget: WorkBudget;
   readonly scheduler: { readonly nowMs: number };
 }
 
@@ -40,7 +37,6 @@ interface FollowerCall {
 
 export class Following {
   readonly #parts: FollowingParts;
-  readonly idleRuns: IdleRuns;
   /** The last time at which the readable state had every committed record; null until the first one. */
   #completeMs: number | null = null;
   /** The next value of `#completeMs`, which is due when the records before `endOffset` are applied. */
@@ -51,7 +47,6 @@ export class Following {
 
   constructor(parts: FollowingParts) {
     this.#parts = parts;
-    this.idleRuns = new IdleRuns(parts.metadata.log, parts.budget);
   }
 
   /** Whether there is a state to read. */
@@ -69,7 +64,6 @@ export class Following {
   /** To be called after each event. */
   settle(nowMs: number): void {
     const { replica } = this.#parts;
-    this.idleRuns.scan();
     this.#noteComplete();
     const { lastCaughtUpMs: timeMs, earlierLeader } = replica.fetchState;
     if (earlierLeader !== null && earlierLeader.lastMs - earlierLeader.firstMs > MAX_REPLACED_MS) {

@@ -25,6 +25,7 @@ export class UnreadableOffsetError extends Error {}
 export class Past {
   readonly #metadata: LocalMetadata;
   readonly #budget: WorkBudget;
+  readonly #idleRuns: IdleRuns | undefined;
   /** The offset of the read: the last one of a committed batch. */
   readonly offset: number;
   /** The bytes of the log that this read has loaded. */
@@ -32,16 +33,17 @@ export class Past {
   /** The work of the steps that were `measured`. */
   spentUnits = 0;
 
-  /** Null unless this is the copy of `quorate follow`. */
-  readonly following: { readonly idleRuns: IdleRuns } | null;
+  /** Whether Apache's controllers have written a part of the log. They record no causes. */
+  readonly hasApacheBatches: boolean;
 
   constructor(
     metadata: LocalMetadata,
     budget: WorkBudget,
     offset: number,
-    following: Past["following"] = null,
+    log?: { readonly idleRuns: IdleRuns; readonly hasApacheBatches: boolean },
   ) {
-    this.following = following;
+    this.#idleRuns = log?.idleRuns;
+    this.hasApacheBatches = log?.hasApacheBatches ?? false;
     this.#metadata = metadata;
     this.#budget = budget;
     this.offset = offset;
@@ -80,7 +82,7 @@ export class Past {
   /** The first offsets from `offset` on that may change the state. See `IdleRuns`. */
   busyRange(offset: number): { readonly startOffset: number; readonly endOffset: number } {
     const all = { startOffset: offset, endOffset: Number.POSITIVE_INFINITY };
-    return this.following?.idleRuns.rangeFrom(offset) ?? all;
+    return this.#idleRuns?.rangeFrom(offset) ?? all;
   }
 
   /** The batches from the one that contains `offset`: those that fit in `maxBytes`, at least one. None outside the log. */

@@ -117,7 +117,7 @@ function subjectsOf(resource: HistoryResource, views: readonly MetadataView[]): 
 
 function* summaryOf(past: Past, batch: Batch): Steps<BatchSummary> {
   const records = readRecords(batch);
-  const cause = causeOf(batch, records) ?? (past.following === null ? undefined : NOT_RECORDED);
+  const cause = causeOf(batch, records) ?? (past.hasApacheBatches ? NOT_RECORDED : undefined);
   const brokerRecords: LogRecordJson[] = [];
   let partitionChanges = 0;
   for (const [index, record] of records.entries()) {

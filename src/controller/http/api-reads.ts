@@ -316,9 +316,9 @@ export class ApiReads {
     { view, offset, epoch }: ViewAt,
   ): Steps<ReadReply> {
     const { settings, metadata, replica, leadership, budget, following } = this.#parts;
-    const { apacheLeader, apachePeers } = this.#parts;
-    const apacheLog = following ?? (apachePeers.wasMixed ? apacheLeader : null);
-    const past = () => new Past(metadata, budget, offset, apacheLog);
+    const { apacheLeader, apachePeers, idleRuns } = this.#parts;
+    const hasApacheBatches = following !== null || apachePeers.wasMixed;
+    const past = () => new Past(metadata, budget, offset, { idleRuns, hasApacheBatches });
     const create = () => withinSizeLimit(steps());
     const steps = () =>
       readMetadata(read, view, {
@@ -363,6 +363,7 @@ export class ApiReads {
 
   /** Replies to parked reads that can be executed now or have timed out. To be called after each event. */
   settle(nowMs: number): void {
+    this.#parts.idleRuns.scan();
     this.#settleParkedReads(nowMs);
     this.#parts.apacheLeader.settle(nowMs);
     this.log.settle(nowMs);
@@ -386,8 +387,8 @@ export class ApiReads {
   }
 
   nextDeadlineMs(): number {
-    const { following, apacheLeader } = this.#parts;
-    if (following?.idleRuns.hasWork === true) return 0;
+    const { idleRuns, apacheLeader } = this.#parts;
+    if (idleRuns.hasWork) return 0;
     return this.#parkedReads.reduce(
       (earliest, { deadlineMs }) => Math.min(earliest, deadlineMs),
       Math.min(this.log.nextDeadlineMs(), apacheLeader.nextDeadlineMs()),

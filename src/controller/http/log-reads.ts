@@ -15,6 +15,7 @@ import { Past, UnreadableOffsetError } from "../history/past.ts";
 import { CommittedChanges } from "../history/read-changes.ts";
 import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
+import type { IdleRuns } from "../reads/idle-runs.ts";
 import { CommittedLog, type LogRead, type LogReply } from "../reads/read-log.ts";
 import { logDenial } from "../reads/read-permissions.ts";
 import type { ControllerMetrics } from "../reporting/controller-metrics.ts";
@@ -38,6 +39,7 @@ export interface LogReadParts {
   readonly scheduler: Scheduler;
   readonly authentication: ApiAuthentication;
   readonly budget: WorkBudget;
+  readonly idleRuns: IdleRuns;
   readonly metrics: ControllerMetrics;
   readonly following: Following | null;
   readonly apacheLeader: ApacheLeader;
@@ -52,8 +54,7 @@ export class LogReads {
   constructor(parts: LogReadParts, parkedMemory: MemoryPool) {
     this.#parkedLogReads = new ParkedLogReads(parkedMemory);
     this.#parts = parts;
-    const { idleRuns } = parts.following ?? parts.apacheLeader;
-    this.#log = new CommittedLog(parts.metadata.log, parts.budget, idleRuns);
+    this.#log = new CommittedLog(parts.metadata.log, parts.budget, parts.idleRuns);
   }
 
   get #isServing(): boolean {

@@ -1,12 +1,11 @@
 /** Decodes requests, unwraps Envelopes (KIP-590) and encodes responses, for Kafka connections and for peers. */
 
 import { MessageTooLargeError } from "../../base/byte-writer.ts";
-import { ErrorCode } from "../../base/error-code.ts";
+import { ErrorCode, errorName } from "../../base/error-code.ts";
 import { MalformedError } from "../../base/malformed-error.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { APIS, type Api, type ApiName, type RequestOf } from "../../protocol/apis.ts";
-import { decode, supports } from "../../protocol/codec.ts";
-import { defaultPrincipalData } from "../../protocol/messages/connection.ts";
+import { supports } from "../../protocol/codec.ts";
 import {
   encodeResponse,
   encodeResponseFrame,
@@ -18,13 +17,15 @@ import {
 } from "../../protocol/request-frame.ts";
 import { RESPONSE_TOO_LARGE } from "../../protocol/schema/encoded-arrays.ts";
 import type { SendOrder } from "../../raft/raft-outbox.ts";
-import { MAX_NAME_BYTES } from "../../state/model/long-names.ts";
 import { authorizationRefusal } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { type Callers, type ConnectionClient, VOTER } from "../authorization/callers.ts";
 import { responseOnListener } from "../quorum/leader-endpoint.ts";
 import type { Responder } from "../quorum/responder.ts";
+import { clipped } from "../reporting/event-lines.ts";
+import type { EventLog } from "../reporting/event-log.ts";
 import { errorResponse } from "./error-response.ts";
+import { readForwardedPrincipal } from "./forwarded-principal.ts";
 import { describeApiVersions, unsupportedApiVersions } from "./handlers/describe-api-versions.ts";
 import { KafkaApiRequest } from "./kafka-api-request.ts";
 import { isServed, SERVED_APIS, type ServingParts } from "./served-apis.ts";
@@ -48,6 +49,7 @@ export interface DecodedRequest {
 
 export interface FrameParts extends ServingParts {
   readonly callers: Callers;
+  readonly events: EventLog;
 }
 
 interface FrameContext {
@@ -62,9 +64,6 @@ interface FrameContext {
   /** Called once, possibly after `handleFrame` has returned. */
   readonly reply: Reply;
 }
-
-/** The limits of each principal stay in memory under its name, and a broker can name any principal. */
-const MAX_PRINCIPAL_BYTES = MAX_NAME_BYTES + 16;
 
 /** Decodes a request. Throws MalformedError when the connection must be closed without a response, as in Kafka. */
 export function readFrame(bytes: Uint8Array): DecodedRequest {
@@ -219,15 +218,29 @@ function handleEnvelope(
   const forwarded =
     authorizationRefusal("envelope", broker) ?? readEnvelope(parts, broker, envelope);
   if (forwarded instanceof Refusal) {
+    logRefusal(parts, broker, forwarded);
     finish(forwarded.errorCode, null);
     return;
   }
   const { frame, name: api, sender, request: body } = forwarded;
   const responder = envelopeResponder(forwarded, finish);
-  const { version, sizeBytes: frameBytes } = frame;
+  const { version } = frame;
+  // The inner request shares its memory with the Envelope, whose principal can be much larger.
+  const frameBytes = outer.sizeBytes;
   parts.dispatcher.submit(
     new KafkaApiRequest(parts, { api, version, body, frameBytes, sender, responder, checkToken }),
   );
+}
+
+/** An EnvelopeResponse has no message, and the broker's client sees only UNKNOWN_SERVER_ERROR. */
+function logRefusal({ events, scheduler }: FrameParts, broker: Caller, refusal: Refusal): void {
+  const fields = {
+    host: broker.host,
+    principal: clipped(broker.principal),
+    error: errorName(refusal.errorCode),
+    reason: clipped(refusal.message ?? ""),
+  };
+  events.addRefusal("forwarded-request-refused", fields, scheduler.nowMs);
 }
 
 /** Wraps the response in an EnvelopeResponse. NOT_CONTROLLER becomes an error of the Envelope itself, for the broker. */
@@ -270,34 +283,31 @@ function readEnvelope(
   broker: Caller,
   envelope: RequestOf<"envelope">,
 ): ForwardedRequest | Refusal {
-  const principal = envelope.requestPrincipal;
-  if (!isPrincipal(principal)) return new Refusal(ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE);
+  const principal = readForwardedPrincipal(envelope.requestPrincipal);
+  if (principal instanceof Refusal) return principal;
   const { length } = envelope.clientHostAddress;
-  if (length !== 4 && length !== 16) return new Refusal(ErrorCode.INVALID_REQUEST);
+  if (length !== 4 && length !== 16) {
+    const message = `The address of the client has ${length} bytes. Allowed: 4 or 16.`;
+    return new Refusal(ErrorCode.INVALID_REQUEST, message);
+  }
   try {
     const frame = readRequest(envelope.requestData);
     const name = frame.api;
-    if (name === null || !isServed(name)) return new Refusal(ErrorCode.UNSUPPORTED_VERSION);
-    if (!APIS[name].forwardable) return new Refusal(ErrorCode.INVALID_REQUEST);
+    if (name === null || !isServed(name))
+      return new Refusal(ErrorCode.UNSUPPORTED_VERSION, `API key ${frame.apiKey} is not served.`);
+    if (!APIS[name].forwardable)
+      return new Refusal(ErrorCode.INVALID_REQUEST, `${APIS[name].name} cannot be forwarded.`);
     const client = { principal, address: envelope.clientHostAddress };
     const header = { request: APIS[name].name, clientId: frame.clientId ?? "" };
     const sender = callers.ofEnvelope(broker, client, header);
     const request = readBody(name, frame);
     return { frame, name, request, sender };
   } catch (error) {
-    if (error instanceof MalformedError) return new Refusal(ErrorCode.UNSUPPORTED_VERSION);
-    throw error;
-  }
-}
-
-/** Whether the bytes are a principal as DefaultKafkaPrincipalBuilder serializes it: two bytes of version, then the data. */
-function isPrincipal(bytes: Uint8Array | null): bytes is Uint8Array {
-  if (bytes === null || bytes.length < 2 || bytes.length > MAX_PRINCIPAL_BYTES) return false;
-  try {
-    decode(defaultPrincipalData, ((bytes[0] ?? 0) << 8) | (bytes[1] ?? 0), bytes.subarray(2));
-    return true;
-  } catch (error) {
-    if (error instanceof MalformedError) return false;
+    if (error instanceof MalformedError)
+      return new Refusal(
+        ErrorCode.UNSUPPORTED_VERSION,
+        `The request cannot be decoded: ${error.message}`,
+      );
     throw error;
   }
 }

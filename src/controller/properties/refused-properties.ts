@@ -14,23 +14,54 @@ import { HTTP_LISTENER_PROPERTY, HTTPS_PREFIX } from "./node-config.ts";
 
 const SECURITY = "org.apache.kafka.common.security";
 
-/** The properties that name Java classes, with the classes of Kafka or Java whose behaviour Quorate has. */
-export const CLASS_PROPERTIES: ReadonlyMap<string, readonly string[]> = new Map([
-  ["alter.config.policy.class.name", []],
-  ["create.topic.policy.class.name", []],
-  ["client.quota.callback.class", []],
-  ["principal.builder.class", [`${SECURITY}.authenticator.DefaultKafkaPrincipalBuilder`]],
-  ["sasl.client.callback.handler.class", [`${SECURITY}.authenticator.SaslClientCallbackHandler`]],
-  ["sasl.login.callback.handler.class", []],
-  ["sasl.login.class", [`${SECURITY}.authenticator.DefaultLogin`]],
-  [
-    "sasl.server.callback.handler.class",
-    [`${SECURITY}.plain.internals.PlainServerCallbackHandler`],
-  ],
-  ["security.providers", []],
-  ["ssl.engine.factory.class", [`${SECURITY}.ssl.DefaultSslEngineFactory`]],
-  ["ssl.provider", ["SunJSSE"]],
-]);
+interface PlugIn {
+  /** The classes of Kafka or Java whose behaviour Quorate has. */
+  readonly accepted: readonly string[];
+  /** What the cluster loses without another class, and what replaces it. */
+  readonly advice: string;
+}
+
+const POLICIES = "Express its rules with `quorate policy set` (docs/operating/policies.md).";
+const OWN_LOGIN =
+  "Without it, the controller cannot obtain its credentials for other controllers. Put a password into sasl.jaas.config, directly or with a config provider, or use client certificates.";
+const OWN_CRYPTOGRAPHY =
+  "Without it, TLS uses Node's OpenSSL, and none of its algorithms, keys or checks of certificates. Use JKS, PKCS12 or PEM stores, and restrict ssl.enabled.protocols and ssl.cipher.suites.";
+
+function plugIn(advice: string, ...accepted: string[]): PlugIn {
+  return { accepted, advice };
+}
+
+/** The properties that name Java classes. */
+export const CLASS_PROPERTIES: ReadonlyMap<string, PlugIn> = new Map(
+  Object.entries({
+    "alter.config.policy.class.name": plugIn(
+      `Without it, its rules for changes of configs no longer apply, because brokers do not run this policy. ${POLICIES}`,
+    ),
+    "create.topic.policy.class.name": plugIn(
+      `Without it, its rules for new topics no longer apply, because brokers do not run this policy. ${POLICIES}`,
+    ),
+    "client.quota.callback.class": plugIn(
+      "Without it, its quotas no longer limit the creation and deletion of partitions. Set controller_mutation_rate as a client quota. Brokers can keep the class for their other quotas.",
+    ),
+    "principal.builder.class": plugIn(
+      "Without it, clients of the controller listeners get Kafka's default principals, which ACLs and super.users may not match. Use ssl.principal.mapping.rules. Brokers can keep the class if it serializes principals as Kafka's default does.",
+      `${SECURITY}.authenticator.DefaultKafkaPrincipalBuilder`,
+    ),
+    "sasl.client.callback.handler.class": plugIn(
+      OWN_LOGIN,
+      `${SECURITY}.authenticator.SaslClientCallbackHandler`,
+    ),
+    "sasl.login.callback.handler.class": plugIn(OWN_LOGIN),
+    "sasl.login.class": plugIn(OWN_LOGIN, `${SECURITY}.authenticator.DefaultLogin`),
+    "sasl.server.callback.handler.class": plugIn(
+      "Without it, the controller listener does not check logins against your user directory. Use SCRAM credentials, PLAIN users in sasl.jaas.config, or client certificates. Other listeners of the brokers can keep the class.",
+      `${SECURITY}.plain.internals.PlainServerCallbackHandler`,
+    ),
+    "security.providers": plugIn(OWN_CRYPTOGRAPHY),
+    "ssl.engine.factory.class": plugIn(OWN_CRYPTOGRAPHY, `${SECURITY}.ssl.DefaultSslEngineFactory`),
+    "ssl.provider": plugIn(OWN_CRYPTOGRAPHY, "SunJSSE"),
+  }),
+);
 
 /** Throws a RangeError for the first property that is refused. */
 export function refuseUnsupported(properties: Properties): void {
@@ -76,9 +107,9 @@ function isOnlyForBrokers(properties: Properties, name: string): boolean {
 }
 
 function refusalOf(key: string, value: string): string | null {
-  if (CLASS_PROPERTIES.get(key)?.includes(value) === false) {
-    return `Quorate cannot run the Java code ${value}. Remove the property if the cluster can do without it.`;
-  }
+  const known = CLASS_PROPERTIES.get(key);
+  if (known?.accepted.includes(value) === false)
+    return `Quorate cannot run the Java code ${value}. ${known.advice}`;
   switch (key) {
     case "config.providers":
       return "only `quorate format` and `quorate controller` read config providers. Give the values directly.";

@@ -147,7 +147,7 @@ function jaasConfig(
   const config = parseJaasConfig(text, property);
   if (isPasswordModule(config)) return config;
   throw new RangeError(
-    `Invalid ${property}: expected the login module ${loginModuleOf(mechanism)}`,
+    `Invalid ${property}: expected the login module ${loginModuleOf(mechanism)}. Quorate cannot run another module, so its credentials and checks are lost. Use SCRAM credentials, PLAIN users in this property, or client certificates.`,
   );
 }
 

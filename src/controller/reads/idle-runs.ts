@@ -1,6 +1,7 @@
 /**
- * An idle Apache controller writes two batches a second, each with one NoOpRecord (KIP-835). This index has their offsets, so that
- * reads of the log take time only for the other batches. It is in memory, and is built again after a start.
+ * Apache's controllers and `quorate controller` write two idle batches a second, each with one NoOpRecord (KIP-835). This index has
+ * their offsets, so that they neither slow down reads of the log nor displace the history. It is in memory, and is built again after
+ * a start.
  */
 
 import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
@@ -8,8 +9,8 @@ import { encodeRecord, recordTypeOf } from "../../protocol/metadata-record.ts";
 import { type Batch, readBatches, readRecords } from "../../protocol/record-batch.ts";
 import type { RaftLog } from "../../raft/storage/raft-log.ts";
 
-/** About 1,800 idle batches. */
-const SCANNED_BYTES = 131_072;
+/** About 450 idle batches, each of which can be a row of its own. */
+const SCANNED_BYTES = 32_768;
 /** A longer NoOpRecord has a cause or an extension record. */
 const IDLE_RECORD_BYTES = encodeRecord({ type: "noOp", version: 0, data: {} }).length;
 
@@ -18,23 +19,33 @@ interface Run {
   endOffset: number;
 }
 
+interface CountedRun extends Run {
+  /** The records of all earlier runs, including those that the log no longer has. */
+  readonly idleBefore: number;
+}
+
 type Log = Pick<RaftLog, "startOffset" | "committedEndOffset" | "read">;
 
 export class IdleRuns {
   readonly #log: Log;
   readonly #budget: WorkBudget;
+  readonly #isNeeded: () => boolean;
   /** Ascending, with other batches in between. */
-  #runs: Run[] = [];
+  readonly #runs: CountedRun[] = [];
   #scannedEndOffset = 0;
+  #idleCount = 0;
 
-  constructor(log: Log, budget: WorkBudget) {
+  /** Until `isNeeded` is true, the log is not read, and no batch counts as idle. */
+  constructor(log: Log, budget: WorkBudget, isNeeded = () => true) {
+    this.#isNeeded = isNeeded;
     this.#log = log;
     this.#budget = budget;
   }
 
   /** Whether a part of the committed log is not indexed. Until then it counts as not idle. */
   get hasWork(): boolean {
-    return Math.max(this.#scannedEndOffset, this.#log.startOffset) < this.#log.committedEndOffset;
+    const { startOffset, committedEndOffset } = this.#log;
+    return this.#isNeeded() && Math.max(this.#scannedEndOffset, startOffset) < committedEndOffset;
   }
 
   /** Indexes the next part of the committed log. */
@@ -51,8 +62,26 @@ export class IdleRuns {
       if (!isIdle(batch)) continue;
       const last = this.#runs.at(-1);
       if (last?.endOffset === batch.baseOffset) last.endOffset = endOffset;
-      else this.#runs.push({ startOffset: batch.baseOffset, endOffset });
+      else
+        this.#runs.push({ startOffset: batch.baseOffset, endOffset, idleBefore: this.#idleCount });
+      this.#idleCount += 1;
     }
+  }
+
+  /** Whether the log may change the state from `offset` on. The part that waits for its scan is ignored. */
+  hasChangesFrom(offset: number): boolean {
+    return !this.#isNeeded() || this.rangeFrom(offset).startOffset < this.#scannedEndOffset;
+  }
+
+  /** The offset from which `count` records up to `endOffset` are not idle; negative if there are fewer. */
+  startOfLast(count: number, endOffset: number): number {
+    const next = this.#runs[this.#firstAfter(endOffset)];
+    const idleCount = next
+      ? next.idleBefore + Math.max(endOffset - next.startOffset, 0)
+      : this.#idleCount;
+    const skipped = endOffset - idleCount - count;
+    const later = this.#runs[this.#firstThat((run) => run.startOffset - run.idleBefore > skipped)];
+    return Math.min(skipped + (later?.idleBefore ?? this.#idleCount), endOffset);
   }
 
   /** The first offsets from `offset` on that are not idle. The last range ends at Infinity. */
@@ -76,11 +105,15 @@ export class IdleRuns {
 
   /** The index of the first run that contains or follows `offset`. */
   #firstAfter(offset: number): number {
+    return this.#firstThat(({ endOffset }) => endOffset > offset);
+  }
+
+  #firstThat(isReached: (run: CountedRun) => boolean): number {
     let [low, high] = [0, this.#runs.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if ((this.#runs[middle] as Run).endOffset <= offset) low = middle + 1;
-      else high = middle;
+      if (isReached(this.#runs[middle] as CountedRun)) high = middle;
+      else low = middle + 1;
     }
     return low;
   }

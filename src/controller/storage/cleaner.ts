@@ -188,9 +188,12 @@ export class Cleaner {
 
   /** The oldest offset that has to stay readable; -1 while pruning is not worth its cost. */
   #historyStart(committedEndOffset: number): number {
-    const { config, state } = this.#parts;
+    const { config, state, idleRuns } = this.#parts;
     const { historyRecords } = config;
-    const offset = committedEndOffset - 1 - historyRecords;
+    // After a start, the idle batches would count as changes until they are indexed.
+    const offset = idleRuns.hasWork
+      ? -1
+      : idleRuns.startOfLast(historyRecords, committedEndOffset) - 1;
     const byRecords = offset - state.oldestOffset > historyRecords * PRUNED_PART ? offset : -1;
     const byBytes = Math.min(this.#exceededOffset, committedEndOffset - 1);
     return Math.max(byRecords, byBytes > state.oldestOffset ? byBytes : -1);

@@ -132,16 +132,19 @@ export class SnapshotGenerator {
   }
 
   #trigger(
-    { position, timestampMs }: Origin,
+    { snapshot, position, timestampMs }: Origin,
     endOffset: number,
     nowMs: number,
   ): CreationReason | null {
-    const { config, log } = this.#parts;
+    const { config, log, idleRuns } = this.#parts;
     const { bytesBetween, intervalMs } = config;
     if (log.positionOf(endOffset) - position >= bytesBetween) return "bytes";
     // The age of an origin in the future is unknown. The new snapshot replaces it.
     const ageMs = isInFuture(timestampMs, nowMs) ? Number.MAX_SAFE_INTEGER : nowMs - timestampMs;
-    return ageMs >= intervalMs ? "interval" : null;
+    // Hourly copies of the same state would displace the log, which shares its limit on bytes with them.
+    return ageMs >= intervalMs && idleRuns.hasChangesFrom(snapshot?.endOffset ?? 0)
+      ? "interval"
+      : null;
   }
 
   #begin(endOffset: number, reason: CreationReason, nowMs: number): void {

@@ -9,6 +9,7 @@ import type { CountedStore } from "../../state/table/counted-store.ts";
 import type { ControllerConfig } from "../config/controller-config.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
 import type { LocalMetadata } from "../metadata/local-metadata.ts";
+import type { IdleRuns } from "../reads/idle-runs.ts";
 import type { EventLog } from "../reporting/event-log.ts";
 import type { Scheduler } from "../scheduling/scheduler.ts";
 import type { Verification } from "../verification/verification.ts";
@@ -22,6 +23,7 @@ export interface StorageParts {
   readonly budget: WorkBudget;
   readonly events: EventLog;
   readonly log: StoredLog;
+  readonly idleRuns: IdleRuns;
   /** Counts its accesses against the work budget. */
   readonly state: CountedStore;
   readonly snapshots: Snapshots;

@@ -29,6 +29,7 @@ interface BrokerOptions {
   readonly properties?: Readonly<Record<string, string>>;
   readonly formatArgs?: readonly string[];
   readonly jvmFlags?: readonly string[];
+  readonly libraries?: readonly string[];
 }
 
 // Few partitions and threads and small buffers, so that brokers start quickly and need little memory.
@@ -64,6 +65,7 @@ export class Broker extends KafkaNode {
       clusterId: options.clusterId,
       properties: propertiesOf(options),
       host: options.host,
+      libraries: options.libraries,
       ...(options.formatArgs && { formatArgs: options.formatArgs }),
       ...(options.jvmFlags && { jvmFlags: options.jvmFlags }),
     });

@@ -25,6 +25,8 @@ export interface NodeOptions {
   /** Arguments for the format tool in addition to cluster id and configuration. */
   readonly formatArgs?: readonly string[];
   readonly jvmFlags?: readonly string[];
+  /** Further jars of the server, such as plug-ins. */
+  readonly libraries?: readonly string[] | undefined;
   /** The host in a test network on which it runs. */
   readonly host?: Host | undefined;
 }
@@ -142,6 +144,10 @@ export class KafkaNode {
     }
   }
 
+  #classpath({ classpath }: Release): string {
+    return [classpath, ...(this.#options.libraries ?? [])].join(":");
+  }
+
   #logPath(): string {
     return join(this.#options.folder, "server.log");
   }
@@ -175,7 +181,12 @@ export class KafkaNode {
     const { clusterId, formatArgs = [], host } = this.#options;
     const command = ["kafka.tools.StorageTool", "format", "-t", clusterId, "-c", configuration];
     const result = await runJava(
-      { classpath: release.classpath, flags, command: [...command, ...formatArgs, ...args], host },
+      {
+        classpath: this.#classpath(release),
+        flags,
+        command: [...command, ...formatArgs, ...args],
+        host,
+      },
       { timeoutMs: FORMAT_TIMEOUT_MS },
     );
     if (result.exitCode !== 0) {
@@ -189,7 +200,7 @@ export class KafkaNode {
     this.#logLengthAtStart = this.logText().length;
     const log = openSync(this.#logPath(), "a");
     const child = startJava({
-      classpath: release.classpath,
+      classpath: this.#classpath(release),
       flags,
       command: ["kafka.Kafka", configuration],
       stdio: ["ignore", log, log],

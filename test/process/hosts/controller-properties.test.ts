@@ -49,7 +49,7 @@ test.each([
   [
     "authorizer.class.name",
     "kafka.security.authorizer.AclAuthorizer",
-    "Invalid authorizer.class.name=kafka.security.authorizer.AclAuthorizer: expected org.apache.kafka.metadata.authorizer.StandardAuthorizer or no value",
+    "Invalid authorizer.class.name=kafka.security.authorizer.AclAuthorizer: Quorate cannot run this Java code. Brokers do not authorize the changes that they forward, even if they have an authorizer. Without one on the controllers, every client can delete topics, and change configs, ACLs and passwords. The only safe replacement is org.apache.kafka.metadata.authorizer.StandardAuthorizer, with its rules as ACLs (docs/operating/access-control.md).",
   ],
 ])("quorate start fails for the invalid property %s=%s", async (name, value, message) => {
   const options = { data: testFolder(), httpPort: 1, kafkaPort: 1, processes: false };

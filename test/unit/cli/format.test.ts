@@ -212,15 +212,28 @@ test.each([
   await expect(format("-s -g")).rejects.toThrow(message);
 });
 
+const NO_AUTHORIZER = "authorizer.class.name is not set. Brokers do not authorize";
 const SSL = ["listeners=C://:1", "listener.security.protocol.map=C:SSL"];
 
 test.each([
   [[], false, []],
   [["listeners=C://[::1]:1", "quorate.http.listener=http://[::1]:1"], false, []],
   [["quorate.http.listener=http://127.0.0.2:1"], true, []],
-  [["listeners=C://:1"], false, ["The listener C at :1 uses PLAINTEXT on a network address"]],
-  [SSL, false, ["accepts clients without a certificate", "quorate.voter.principals is not set"]],
-  [[...SSL, "ssl.client.auth=required", "quorate.voter.principals=1=User:a"], false, []],
+  [
+    ["listeners=C://:1"],
+    false,
+    ["The listener C at :1 uses PLAINTEXT on a network address", NO_AUTHORIZER],
+  ],
+  [
+    SSL,
+    false,
+    ["accepts clients without a certificate", "quorate.voter.principals is not set", NO_AUTHORIZER],
+  ],
+  [
+    [...SSL, "ssl.client.auth=required", "quorate.voter.principals=1=User:a"],
+    false,
+    [NO_AUTHORIZER],
+  ],
   [[NETWORK], true, ["quorate.http.listener uses http on a network address"]],
   [["quorate.http.listener=https://c.example"], true, []],
   [

@@ -2,6 +2,7 @@
 
 import { expect, test } from "vitest";
 import { checkProperties } from "../../../host/restore/migrate/property-blockers.ts";
+import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
 
 const COMBINED = {
   "process.roles": "broker,controller",
@@ -31,9 +32,15 @@ test("all blockers of a file are reported together", () => {
     "listener.security.protocol.map": "CONTROLLER:SASL_SSL,CLIENTS:SASL_SSL",
   });
   expect(blockers).toEqual([
-    expect.stringContaining("Unsupported property create.topic.policy.class.name"),
-    expect.stringContaining("Unsupported property principal.builder.class"),
-    expect.stringMatching(/^Invalid authorizer.class.name=com.example.Authorizer.* as ACLs/),
+    expect.stringMatching(
+      /^Unsupported property create.topic.policy.class.name.* rules for new topics no longer apply.* `quorate policy set`/,
+    ),
+    expect.stringMatching(
+      /^Unsupported property principal.builder.class.* default principals.* ssl.principal.mapping.rules/,
+    ),
+    expect.stringMatching(
+      /^Invalid authorizer.class.name=com.example.Authorizer.* Brokers do not authorize the changes.*StandardAuthorizer, with its rules as ACLs.* controllers first/,
+    ),
     expect.stringMatching(/the mechanism GSSAPI.* first move them to a supported mechanism/),
   ]);
 });
@@ -65,4 +72,16 @@ test("a variable without a value is a blocker only in a property of the controll
   expect(blockers).toEqual([
     `Invalid super.users: the config provider has no value for ${variable}.`,
   ]);
+});
+
+test("a controller on the network without an authorizer warns that brokers do not authorize changes", () => {
+  const warns = (changes: Record<string, string>) =>
+    checkProperties(new Map(Object.entries({ ...COMBINED, ...changes }))).file?.warnings.some(
+      (text) => text.startsWith("authorizer.class.name is not set. Brokers do not authorize"),
+    );
+  expect(warns({})).toBe(true);
+  expect(warns({ "authorizer.class.name": STANDARD_AUTHORIZER, "super.users": "User:admin" })).toBe(
+    false,
+  );
+  expect(warns({ listeners: "CONTROLLER://127.0.0.1:9093" })).toBe(false);
 });

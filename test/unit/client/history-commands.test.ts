@@ -4,9 +4,12 @@ import { beforeAll, expect, test } from "vitest";
 import { firstOffsetFrom, momentOf } from "../../../cli/command/moment.ts";
 import { diffLines, explainPartition } from "../../../cli/inspection/history.ts";
 import { logLines } from "../../../cli/inspection/log.ts";
-import { readPastStatus } from "../../../cli/inspection/status.ts";
+import { readPastStatus, readStatus } from "../../../cli/inspection/status.ts";
 import { statusScreens } from "../../../cli/inspection/status-watch.ts";
+import { ownFormat, type VoterSource } from "../../harness/controller/cluster-options.ts";
 import { type Incident, incident } from "../gateway/history/incident.ts";
+import { LiveGateway } from "../gateway/live-gateway.ts";
+import { liveClient } from "./live-client.ts";
 
 let live: Incident;
 
@@ -115,6 +118,19 @@ test("quorate status --watch shows the latest event, and goes on when the majori
   gateway.cluster.run(10_000);
   expect((await screens.next()).value?.lines[0]).toBe(
     "No active controller. Responding: 1 of 3 controllers. An election needs 2.",
+  );
+});
+
+test("quorate status names controller.quorum.voters if a static quorum restarts without it", async () => {
+  let source: VoterSource = "static";
+  const gateway = new LiveGateway(11, { ownFormat: (all, id) => ownFormat(all, id, source) });
+  const { cluster } = gateway;
+  cluster.leader();
+  cluster.run(1000);
+  source = "leader";
+  for (const id of cluster.ids) cluster.start(id);
+  expect((await readStatus(liveClient(gateway).client)).lines[0]).toBe(
+    "No active controller. This controller knows no voters, and has found no leader at controller.quorum.bootstrap.servers. If the quorum is static, set controller.quorum.voters on every controller, and restart them.",
   );
 });
 

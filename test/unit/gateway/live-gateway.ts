@@ -50,6 +50,8 @@ export class LiveGateway implements ControllerDirectory {
   readonly lines: Record<string, unknown>[] = [];
   readonly #app: ReturnType<typeof createApp>;
   readonly #dead = new Set<number>();
+  /** Makes this the gateway on the machine of a controller. */
+  nearestId: number | null = null;
   /** The access token of requests without an Authorization header. */
   token: string | null = null;
   /** The id of the last access token that was created here. */

@@ -57,11 +57,15 @@ function featureLabel(name: string): string {
 }
 
 const KAFKA_CONTROLLER: readonly ControllerFamily[] = [
-  gauge(
-    `${CONTROLLER}_activecontrollercount`,
-    "1 if this controller is active, else 0. The sum over all controllers must be 1.",
-    ({ isActive }) => (isActive ? 1 : 0),
-  ),
+  {
+    ...gauge(
+      `${CONTROLLER}_activecontrollercount`,
+      "1 if this controller is active, else 0. The sum over all controllers must be 1.",
+      ({ isActive }) => (isActive ? 1 : 0),
+    ),
+    // Without a leader no controller accepts a token, and an alert on a missing sum would never fire.
+    whileBehind: 0,
+  },
   gauge(
     `${CONTROLLER}_activebrokercount`,
     "Registered brokers that are not fenced, including those in a controlled shutdown.",
@@ -135,7 +139,7 @@ const KAFKA_CONTROLLER: readonly ControllerFamily[] = [
   ),
   gauge(
     `${CONTROLLER}_lastappliedrecordlagms`,
-    "Milliseconds since the timestamp of the last applied record, which comes from the clock of the leader that wrote it.",
+    "Milliseconds since the timestamp of the last applied record, which comes from the clock of the leader that wrote it. With metadata.max.idle.interval.ms=0 it grows while the cluster is idle.",
     ({ lastAppliedTimestampMs, nowMs }) =>
       lastAppliedTimestampMs === -1 ? null : nowMs - lastAppliedTimestampMs,
   ),
@@ -278,11 +282,14 @@ const OURS: readonly ControllerFamily[] = [
     "The value of quorate.deployment.id, which shows whether the controller runs the latest deployed code.",
     ({ deploymentId }) => deploymentId,
   ),
-  gauge(
-    "quorate_controller_uptime_seconds",
-    "Seconds since this controller started.",
-    ({ runtime }) => runtime.uptimeMs / 1000,
-  ),
+  {
+    ...gauge(
+      "quorate_controller_uptime_seconds",
+      "Seconds since this controller started.",
+      ({ runtime }) => runtime.uptimeMs / 1000,
+    ),
+    isOfEveryVoter: true,
+  },
   gauge(
     "quorate_voter_lag_records",
     "Number of records by which each voter lags behind this leader. Until a voter has fetched from this leader, its lag is the whole log.",

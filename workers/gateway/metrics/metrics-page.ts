@@ -1,4 +1,4 @@
-/** Formats the metrics of all controllers as one page. */
+/** Formats the metrics of the controllers as one page. */
 
 import type { ControllerFacts } from "../../../src/controller/api/controller-facts.ts";
 import {
@@ -17,6 +17,8 @@ export interface Scraped {
   /** False when the controller did not reply in time. */
   readonly isUp: boolean;
   readonly isParked?: boolean;
+  /** True when the controller runs and is not active, but cannot authenticate the client, for example without a leader. */
+  readonly isBehind?: boolean;
   /** Null when the controller is parked, or cannot authenticate the client yet. */
   readonly facts: ControllerFacts | null;
   readonly faults: readonly Fault[];
@@ -24,7 +26,11 @@ export interface Scraped {
   readonly faultCounts: FaultCounts | null;
 }
 
-export function metricsPage(scraped: readonly Scraped[]): string {
+/**
+ * `ownId` is the controller of this machine; null for a gateway that serves all. Each machine is a target of Prometheus, and sums
+ * over the targets must count each controller once. Of the other controllers, the page therefore shows only whether they work.
+ */
+export function metricsPage(scraped: readonly Scraped[], ownId: number | null = null): string {
   const up = family(
     {
       name: "quorate_controller_up",
@@ -47,14 +53,12 @@ export function metricsPage(scraped: readonly Scraped[]): string {
       value: isParked === true ? 1 : 0,
     })),
   );
-  const reachable = scraped.flatMap(({ controllerId, facts }) =>
-    facts === null ? [] : [{ controllerId, facts }],
-  );
+  const own = scraped.filter(({ controllerId }) => ownId === null || controllerId === ownId);
   const families = CONTROLLER_FAMILIES.map((each) =>
     family(
       each,
       each.type,
-      reachable.flatMap(({ controllerId, facts }) => samplesOf(each, controllerId, facts)),
+      (each.isOfEveryVoter ? scraped : own).flatMap((one) => samplesOf(each, one)),
     ),
   );
   const commits = histogram(
@@ -62,10 +66,11 @@ export function metricsPage(scraped: readonly Scraped[]): string {
       name: "quorate_commit_latency_seconds",
       help: "Time from append to commit at this leader since it started.",
     },
-    reachable.map(({ controllerId, facts }) => ({
-      labels: { controller_id: controllerId },
-      counts: facts.runtime.commitLatencies,
-    })),
+    own.flatMap(({ controllerId, facts }) =>
+      facts === null
+        ? []
+        : { labels: { controller_id: controllerId }, counts: facts.runtime.commitLatencies },
+    ),
   );
   return [up, parked, ...faultFamilies(scraped), ...families, commits].join("");
 }
@@ -99,11 +104,11 @@ function faultFamilies(scraped: readonly Scraped[]): string[] {
 }
 
 function samplesOf(
-  { read }: ControllerFamily,
-  controllerId: number,
-  facts: ControllerFacts,
+  { read, whileBehind }: ControllerFamily,
+  { controllerId, facts, isBehind }: Scraped,
 ): readonly Sample[] {
-  const found = read(facts);
+  const withoutFacts = isBehind ? whileBehind : undefined;
+  const found = facts === null ? (withoutFacts ?? null) : read(facts);
   if (found === null) return [];
   const samples = typeof found === "number" ? [{ labels: {}, value: found }] : found;
   return samples.map(({ labels, value }) => ({

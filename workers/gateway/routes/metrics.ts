@@ -21,9 +21,9 @@ const metrics = route({
   operationId: "getMetrics",
   client: "gateway.metrics",
   tag: "Cluster",
-  summary: "Get the metrics of all controllers",
+  summary: "Get the metrics of the controllers",
   description:
-    "In Prometheus format. Metrics that Apache Kafka's KRaft controllers have, have the same names. A controller that does not respond within 2 s has quorate_controller_up 0.",
+    "In Prometheus format. Metrics that Apache Kafka's KRaft controllers have, have the same names. A controller that does not respond within 2 s has quorate_controller_up 0. A controller on its own machine returns its own values, and of the others only whether they are up, their uptime and their faults.",
   responses: {
     200: {
       description: "The metrics, in the text exposition format 0.0.4.",
@@ -43,7 +43,8 @@ const metrics = route({
     const own = isLetIn
       ? context.get("metrics").text() + certificateFamily(context.req.raw.headers)
       : "";
-    return context.body(metricsPage(scraped) + own, 200, { "Content-Type": TEXT_FORMAT });
+    const page = metricsPage(scraped, quorumClient.directory.nearestId);
+    return context.body(page + own, 200, { "Content-Type": TEXT_FORMAT });
   },
 });
 
@@ -52,7 +53,9 @@ function scrapedOf({ reply, ...observed }: Observation): Scraped {
   const error = reply && replyError(reply);
   if (error !== null) throw error;
   const facts = reply?.kind === "metrics" ? reply.facts : null;
-  return { ...observed, isUp: reply !== null, isParked: parkedReplyOf(reply) !== undefined, facts };
+  const isParked = parkedReplyOf(reply) !== undefined;
+  const isBehind = reply?.kind === "behind" && !isParked;
+  return { ...observed, isUp: reply !== null, isParked, isBehind, facts };
 }
 
 export const metricsRoutes: readonly Route[] = [metrics];

@@ -58,8 +58,8 @@ export const CLUSTER_PROPERTIES = {
   "metadata.max.idle.interval.ms": {
     byDefault: 0,
     min: 0,
-    note: "Kafka: `500`",
-    doc: "Interval at which an idle controller writes a NoOpRecord. 0 disables these records. Quorate does not need them, because it tells brokers of every commit immediately.",
+    note: "With `quorate controller`, as in Kafka: `500`",
+    doc: "Interval at which the active controller writes a NoOpRecord. 0 disables these records. Replication does not need them, but without them [the metadata lag](../operating/metrics.md#metadata-lag) of an idle cluster grows.",
   },
   "remote.log.storage.system.enable": {
     byDefault: false,
@@ -95,7 +95,7 @@ export const SNAPSHOT_PROPERTIES = {
   "quorate.history.records": {
     byDefault: 250_000,
     min: Number.NEGATIVE_INFINITY,
-    doc: "How many records back the controller keeps earlier states of the metadata, for reads with `at_offset`. It keeps fewer if those records have changed more than 1 GiB of data, or deleted more than about 15,000 ACLs, quotas, SCRAM credentials or broker configs. `-1` means no limit.",
+    doc: "How many records back the controller keeps earlier states of the metadata, for reads with `at_offset`. Periodic NoOpRecords do not count while they are in the log. It keeps fewer if those records have changed more than 1 GiB of data, or deleted more than about 15,000 ACLs, quotas, SCRAM credentials or broker configs. `-1` means no limit.",
   },
   "quorate.cleaning.interval.ms": {
     byDefault: 60_000,

@@ -138,6 +138,23 @@ describe("without an intact majority", () => {
     expect(cluster.faults(1)).toEqual(["log-damaged"]);
   });
 
+  test("a sole voter that writes periodic NoOpRecords does not read its damaged log again", () => {
+    const cluster = new DamagedCluster(1, { "metadata.max.idle.interval.ms": "500" });
+    cluster.createTopic("before");
+    const { endOffset } = cluster.parts(1).log;
+    cluster.run(2000);
+    // Otherwise the next start would replay the damaged batch.
+    cluster.parts(1).state.requestWrite?.(cluster.parts(1).log.endOffset);
+    cluster.run(2000);
+    cluster.kill(1);
+    const update = "UPDATE raft_batch SET bytes = zeroblob(length(bytes)) WHERE base_offset = ?";
+    cluster.database(1).all(update, endOffset);
+    cluster.repair(1, LOG_DAMAGE);
+    cluster.createTopic("after");
+    expect(cluster.topics(1)).toEqual(["after", "before"]);
+    expect(cluster.faults(1)).toEqual(["log-damaged"]);
+  });
+
   test("three voters with damaged logs discard nothing", () => {
     const cluster = new DamagedCluster();
     cluster.createTopic("before");

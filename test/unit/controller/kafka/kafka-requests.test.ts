@@ -1,6 +1,7 @@
 /** Envelopes, ApiVersions and DescribeCluster on a Kafka connection. */
 
 import { beforeEach, expect, test } from "vitest";
+import { encodeBytes } from "../../../../src/base/byte-writer.ts";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { APIS, type RequestInit } from "../../../../src/protocol/apis.ts";
 import { encode } from "../../../../src/protocol/codec.ts";
@@ -15,6 +16,9 @@ beforeEach(() => {
   cluster = new Cluster({ seed: 7 });
   cluster.format();
 });
+
+const lines = (name: string) =>
+  cluster.logged.filter(({ event }) => event === name).map(({ fields }) => fields);
 
 function innerCreate(): Uint8Array {
   return encodeRequest({
@@ -59,6 +63,67 @@ test("an Envelope has its own error for an invalid principal, address or request
   expect(code({ ...good, requestData: notForwardable })).toBe(ErrorCode.INVALID_REQUEST);
   const follower = cluster.connect(cluster.ids.find((id) => id !== leader) ?? 0);
   expect(follower.call("envelope", good).errorCode).toBe(ErrorCode.NOT_CONTROLLER);
+});
+
+/** The principal of alice with tagged fields of this size, and further bytes. */
+function extendedPrincipal(fields: number, fieldBytes: number, trailingBytes = 0): Uint8Array {
+  const plain = encode(defaultPrincipalData, 0, { type: "User", name: "alice" });
+  return encodeBytes((writer) => {
+    writer.int16(0);
+    writer.raw(plain.subarray(0, -1));
+    writer.uvarint(fields);
+    for (let tag = 0; tag < fields; tag++) {
+      writer.uvarint(tag);
+      writer.uvarint(fieldBytes);
+      writer.raw(new Uint8Array(fieldBytes));
+    }
+    writer.raw(new Uint8Array(trailingBytes));
+  });
+}
+
+test.each([
+  ["a token of 100 KB in a tagged field", extendedPrincipal(1, 100_000)],
+  ["bytes after its data", extendedPrincipal(0, 0, 10_000)],
+])("a forwarded principal with %s acts under its name", (_, requestPrincipal) => {
+  const stream = cluster.connect(cluster.leader());
+  joinBroker(cluster, stream);
+  stream.call("envelope", { ...enveloped(innerCreate()), requestPrincipal });
+  expect(lines("audit").at(-1)).toMatchObject({
+    principal: "User:alice",
+    request: "CreateTopics",
+    outcome: "changed",
+  });
+});
+
+test("a forwarded principal has no more tagged fields than a request", () => {
+  const envelope = { ...enveloped(innerCreate()), requestPrincipal: extendedPrincipal(200_001, 0) };
+  expect(cluster.connect(cluster.leader()).call("envelope", envelope).errorCode).toBe(
+    ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE,
+  );
+});
+
+test("a refused Envelope is logged with its reason, and an equal one only after a minute", () => {
+  const stream = cluster.connect(cluster.leader(), "10.0.0.9");
+  const envelope = { ...enveloped(innerCreate()), clientHostAddress: new Uint8Array(3) };
+  for (let i = 0; i < 3; i++) stream.call("envelope", envelope);
+  stream.call("envelope", { ...envelope, requestPrincipal: null });
+  cluster.run(60_000);
+  stream.call("envelope", envelope);
+  const address = {
+    host: "10.0.0.9",
+    principal: "User:ANONYMOUS",
+    error: "INVALID_REQUEST",
+    reason: "The address of the client has 3 bytes. Allowed: 4 or 16.",
+  };
+  expect(lines("forwarded-request-refused")).toMatchObject([
+    address,
+    {
+      error: "PRINCIPAL_DESERIALIZATION_FAILURE",
+      reason: expect.stringContaining("principal.builder.class"),
+      omittedBefore: 2,
+    },
+    address,
+  ]);
 });
 
 test("ApiVersions lists the served APIs with the version ranges of Kafka 4.4.0, and the finalized features", () => {

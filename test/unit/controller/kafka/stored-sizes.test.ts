@@ -65,7 +65,7 @@ test("the names in new ACLs, credentials and quotas, and the principal of an Env
     const requestPrincipal = Uint8Array.of(0, 0, ...principal);
     return stream.call("envelope", { ...enveloped(inner), requestPrincipal }).errorCode;
   }
-  expect([forward("x".repeat(1024)), forward("x".repeat(1040))]).toEqual([
+  expect([forward("x".repeat(1024)), forward("x".repeat(1025))]).toEqual([
     NONE,
     ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE,
   ]);

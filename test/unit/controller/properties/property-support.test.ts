@@ -46,6 +46,7 @@ test("every property of Kafka whose type is a class is refused, except the plug-
       return controllerConfig({ [name]: "com.example.Custom" }) !== null;
     } catch (error) {
       expect(String(error)).toContain(`Unsupported property ${name}: Quorate cannot run`);
+      expect(String(error)).toMatch(/com.example.Custom. Without it, .+\. [A-Z].+\.$/);
       return false;
     }
   });

@@ -1,4 +1,4 @@
-/** Reads of a log in which most batches are the NoOpRecords of an idle Apache controller. */
+/** Reads of a log in which most batches are the NoOpRecords of an idle controller. */
 
 import { expect, test } from "vitest";
 import { WorkBudget } from "../../../../src/base/work-budget.ts";
@@ -17,8 +17,8 @@ const RECORDS: Readonly<Record<string, NewRecord>> = {
   x: { type: "featureLevel", version: 0, data: { name: "x", featureLevel: 1 } },
 };
 
-/** Each word is a batch of `RECORDS`. Returns a function that reads from that log. */
-function readerOf(text: string) {
+/** Each word is a batch of `RECORDS`. */
+function indexed(text: string) {
   const log = new ApplyingLog(new MemoryLog(), new MemoryVersionedStore());
   for (const word of text.split(" ")) {
     const records = [...word].map((name) => ({ key: null, value: encodeRecord(RECORDS[name]!) }));
@@ -29,6 +29,12 @@ function readerOf(text: string) {
   const budget = new WorkBudget();
   const idle = new IdleRuns(log, budget);
   while (idle.hasWork) idle.scan();
+  return { log, budget, idle };
+}
+
+/** Returns a function that reads from such a log. */
+function readerOf(text: string) {
+  const { log, budget, idle } = indexed(text);
   const committed = new CommittedLog(log, budget, idle);
   return (range: Omit<Parameters<CommittedLog["read"]>[0], "form">) => {
     const at = { highWatermark: log.endOffset, epoch: 1 };
@@ -66,4 +72,13 @@ test("one read passes more idle batches than it may decode", () => {
 test("a filter that names NO_OP_RECORD gets the idle batches", () => {
   const filter = { types: ["NO_OP_RECORD"], topic: null, brokerId: null };
   expect(readerOf(". x .")({ fromOffset: 0, maxRecords: 10, filter }).offsets).toEqual([0, 2]);
+});
+
+test("the last records before each offset are counted without the idle batches", () => {
+  const { idle } = indexed(". . x . x. xx . . . c . .");
+  for (let end = 0; end <= 14; end++) {
+    const busy = [-4, -3, -2, -1, 2, 4, 5, 6, 7, 11].filter((offset) => offset < end);
+    const starts = [0, 1, 2, 3, 4].map((count) => idle.startOfLast(count, end));
+    expect(starts).toEqual([end, ...busy.slice(-4).reverse()]);
+  }
 });

@@ -156,3 +156,30 @@ test("pruning continues after a restart", () => {
   cluster.run(100);
   expect(tombstones()).toBe(0);
 });
+
+const PERIODIC = { "metadata.max.idle.interval.ms": "500", "quorate.cleaning.interval.ms": "100" };
+
+test("periodic NoOpRecords do not displace the history, also after a restart", () => {
+  const cluster = new SnapshotCluster({ ...PERIODIC, "quorate.history.records": "4" });
+  cluster.createTopics(10);
+  const oldest = cluster.endOffset - 5;
+  cluster.run(10_000);
+  cluster.start(cluster.follower);
+  cluster.run(10_000);
+  expect(cluster.endOffset).toBeGreaterThan(oldest + 40);
+  const kinds = (id: number) => [oldest - 2, oldest].map((at) => cluster.image(id, at).kind);
+  for (const id of cluster.ids) expect(kinds(id)).toEqual(["offset-refused", "result"]);
+});
+
+test("periodic NoOpRecords cause no snapshot by time, but the next change does", () => {
+  const cluster = new SnapshotCluster({
+    ...PERIODIC,
+    "metadata.log.max.snapshot.interval.ms": "2000",
+  });
+  const reasons = () => cluster.storage().snapshots.map(({ reason }) => reason);
+  cluster.run(20_000);
+  expect(reasons()).toEqual(["interval"]);
+  cluster.createTopics(1);
+  cluster.run(20_000);
+  expect(reasons()).toEqual(["interval", "interval"]);
+});

@@ -8,7 +8,7 @@ import { type Answer, LiveGateway } from "../live-gateway.ts";
 /** A gateway that records which controllers it calls, and can keep controllers from receiving new records. */
 class WatchedGateway extends LiveGateway {
   readonly asked: [id: number, kind: string][] = [];
-  nearestId: number | null = null;
+  override nearestId: number | null = null;
 
   override call(id: number, request: ApiRequest): Promise<ApiReply> {
     this.asked.push([id, request.kind]);

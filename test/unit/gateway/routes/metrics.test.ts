@@ -104,6 +104,22 @@ describe("controller metrics", () => {
     }
   });
 
+  test("a machine exports its own values, and of the other controllers only whether they work", async () => {
+    gateway.nearestId = 2;
+    const page = await scrape();
+    const ofOthers = [...page.values()].filter(({ samples }) =>
+      samples.some(({ labels }) => (labels.controller_id ?? "2") !== "2"),
+    );
+    expect(ofOthers.map(({ name }) => name)).toEqual([
+      "quorate_controller_up",
+      "quorate_controller_parked",
+      "quorate_controller_fault",
+      "quorate_controller_faults_total",
+      "quorate_controller_uptime_seconds",
+    ]);
+    expect(byController(page, `${CONTROLLER}_globalpartitioncount`)).toEqual({ 2: 2 });
+  });
+
   test("/metrics shows fenced brokers and offline partitions", async () => {
     gateway.cluster.run(30_000);
     const page = await scrape();
@@ -177,7 +193,7 @@ describe("authorization of /metrics", () => {
     expect((await gateway.raw("/metrics")).status).toBe(401);
   });
 
-  test("/metrics shows only which controllers are up and their faults when no controller can verify the token", async () => {
+  test("/metrics shows only which controllers are up, their faults and that they are not active when no controller can verify the token", async () => {
     gateway = await LiveGateway.secured(38);
     const headers = { Authorization: `Bearer kr_${"A".repeat(12)}_${"A".repeat(43)}` };
     expect((await gateway.raw("/metrics", { headers })).status).toBe(401);
@@ -192,7 +208,9 @@ describe("authorization of /metrics", () => {
       "quorate_controller_parked",
       "quorate_controller_fault",
       "quorate_controller_faults_total",
+      `${CONTROLLER}_activecontrollercount`,
     ]);
+    expect(byController(page, `${CONTROLLER}_activecontrollercount`)).toEqual({ 1: 0 });
   });
 
   test("/metrics requires DESCRIBE on the cluster", async () => {
