@@ -18,7 +18,12 @@ let quorate: Quorate;
 beforeAll(async () => {
   // With early fencing, the cause would depend on the load of the machine.
   quorate = await Quorate.start({
-    properties: { "broker.session.timeout.ms": "6000", "quorate.broker.disconnect.grace.ms": "0" },
+    properties: {
+      "broker.session.timeout.ms": "6000",
+      "quorate.broker.disconnect.grace.ms": "0",
+      // The Log screen omits periodic NoOpRecords, and is compared with every record of a dump.
+      "metadata.max.idle.interval.ms": "0",
+    },
   });
   const [version = TOOL_VERSION] = await usableVersions([TOOL_VERSION, ...SERVER_VERSIONS]);
   const { clusterId, bootstrapControllers: controllers } = quorate;

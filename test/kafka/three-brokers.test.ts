@@ -242,8 +242,14 @@ test("DumpLogSegments reads the exported log without errors", async () => {
     "--files",
     file,
   ]);
-  const printed = dumped.match(/"type":"[A-Z_]+"/g) ?? [];
-  const data = ours.filter(({ control }) => !control);
-  expect(printed.slice(0, data.length)).toEqual(data.map(({ type }) => `"type":"${type}"`));
+  const printed = [...dumped.matchAll(/^\| offset: (\d+) .*?"type":"([A-Z_]+)"/gm)].map(
+    ([, offset, type]) => [Number(offset), type],
+  );
+  // The HTTP API lists the periodic NoOpRecords only on request.
+  const data = ours.filter(({ control }) => !control).map(({ offset, type }) => [offset, type]);
+  const listed = new Set(ours.map(({ offset }) => offset));
+  const isListed = ([offset, type]: unknown[]) =>
+    listed.has(Number(offset)) || type !== "NO_OP_RECORD";
+  expect(printed.filter(isListed).slice(0, data.length)).toEqual(data);
   expect(dumped).not.toMatch(/invalid|corrupt|Could not|isvalid: false/i);
 });

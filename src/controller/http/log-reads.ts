@@ -68,6 +68,12 @@ export class LogReads {
     return leadership.isActive ? replica.highWatermark : metadata.committedEndOffset;
   }
 
+  /** The start of the idle batches at the end of the log. */
+  get #idleOffset(): number {
+    const { idleRuns, metadata } = this.#parts;
+    return Math.max(idleRuns.rangeBelow(this.#highWatermark).endOffset, metadata.log.startOffset);
+  }
+
   read(request: LogRead, nowMs: number, reply: Reply): void {
     if (!this.#isServing) {
       reply(notControllerReply(this.#parts.replica));
@@ -80,11 +86,20 @@ export class LogReads {
       return;
     }
     const waitMs = Math.min(Math.max(request.maxWaitMs, 0), MAX_LOG_WAIT_MS);
-    if (request.fromOffset < this.#highWatermark || waitMs === 0) {
+    // Feeds and watches advance with every batch, which keeps them at one offset, where they share their calls.
+    const awaitsChange =
+      request.form === "records" &&
+      !request.together &&
+      !request.filter?.types?.includes("NO_OP_RECORD");
+    const endOffset = awaitsChange ? this.#idleOffset : this.#highWatermark;
+    if (request.fromOffset < endOffset || waitMs === 0) {
       this.#schedule({ request, caller, reply });
       return;
     }
-    if (this.#parkedLogReads.add({ request, caller, deadlineMs: nowMs + waitMs, reply })) return;
+    if (
+      this.#parkedLogReads.add({ request, caller, deadlineMs: nowMs + waitMs, awaitsChange, reply })
+    )
+      return;
     // Refused rather than answered without records: the client would send the next read at once.
     reply({ kind: "refused", error: "THROTTLING_QUOTA_EXCEEDED", message: NO_MEMORY });
   }
@@ -106,7 +121,7 @@ export class LogReads {
       }
       return;
     }
-    for (const read of this.#parkedLogReads.take(this.#highWatermark, nowMs)) {
+    for (const read of this.#parkedLogReads.take(this.#highWatermark, nowMs, this.#idleOffset)) {
       this.#schedule(read);
     }
   }

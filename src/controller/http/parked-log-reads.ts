@@ -11,6 +11,8 @@ interface ParkedLogRead {
   readonly request: LogRead;
   readonly caller: Caller;
   readonly deadlineMs: number;
+  /** Whether idle batches leave the read waiting. */
+  readonly awaitsChange?: boolean;
   readonly reply: Send<LogReply>;
 }
 
@@ -28,6 +30,7 @@ export class ParkedLogReads {
   readonly #places = new MemoryPool({ maxBytes: WORK.waitingLogReads });
   readonly #entries: Entry[] = [];
   #lowestOffset = Number.POSITIVE_INFINITY;
+  #lowestChangeOffset = Number.POSITIVE_INFINITY;
   #earliestDeadlineMs = Number.POSITIVE_INFINITY;
 
   constructor(memory: MemoryPool) {
@@ -46,21 +49,32 @@ export class ParkedLogReads {
   }
 
   #keep(entry: Entry): void {
-    const { request, deadlineMs } = entry.read;
+    const { request, deadlineMs, awaitsChange } = entry.read;
     this.#entries.push(entry);
-    this.#lowestOffset = Math.min(this.#lowestOffset, request.fromOffset);
+    if (awaitsChange)
+      this.#lowestChangeOffset = Math.min(this.#lowestChangeOffset, request.fromOffset);
+    else this.#lowestOffset = Math.min(this.#lowestOffset, request.fromOffset);
     this.#earliestDeadlineMs = Math.min(this.#earliestDeadlineMs, deadlineMs);
   }
 
-  /** Removes and returns the reads with records below `endOffset` and those past their deadline, in order of arrival. */
-  take(endOffset: number, nowMs: number): readonly ParkedLogRead[] {
-    if (this.#lowestOffset >= endOffset && this.#earliestDeadlineMs > nowMs) return NONE;
+  /**
+   * Removes and returns the reads with records below `endOffset` and those past their deadline, in order of arrival. From
+   * `idleOffset` on, the log has only idle batches.
+   */
+  take(endOffset: number, nowMs: number, idleOffset = endOffset): readonly ParkedLogRead[] {
+    const isAwaited = this.#lowestOffset < endOffset || this.#lowestChangeOffset < idleOffset;
+    if (!isAwaited && this.#earliestDeadlineMs > nowMs) return NONE;
+    this.#lowestChangeOffset = Number.POSITIVE_INFINITY;
     this.#lowestOffset = Number.POSITIVE_INFINITY;
     this.#earliestDeadlineMs = Number.POSITIVE_INFINITY;
     const due: ParkedLogRead[] = [];
     for (const entry of this.#entries.splice(0)) {
       const { read, bytes } = entry;
-      if (read.request.fromOffset >= endOffset && read.deadlineMs > nowMs) this.#keep(entry);
+      if (
+        read.request.fromOffset >= (read.awaitsChange ? idleOffset : endOffset) &&
+        read.deadlineMs > nowMs
+      )
+        this.#keep(entry);
       else {
         this.#memory.remove(read.caller.principal, bytes);
         this.#places.remove(read.caller.principal, 1);

@@ -29,15 +29,15 @@ type Log = Pick<RaftLog, "startOffset" | "committedEndOffset" | "read">;
 export class IdleRuns {
   readonly #log: Log;
   readonly #budget: WorkBudget;
-  readonly #isNeeded: () => boolean;
+  /** While this is false, the log is not read, and no batch counts as idle. */
+  readonly isNeeded: () => boolean;
   /** Ascending, with other batches in between. */
   readonly #runs: CountedRun[] = [];
   #scannedEndOffset = 0;
   #idleCount = 0;
 
-  /** Until `isNeeded` is true, the log is not read, and no batch counts as idle. */
   constructor(log: Log, budget: WorkBudget, isNeeded = () => true) {
-    this.#isNeeded = isNeeded;
+    this.isNeeded = isNeeded;
     this.#log = log;
     this.#budget = budget;
   }
@@ -45,7 +45,7 @@ export class IdleRuns {
   /** Whether a part of the committed log is not indexed. Until then it counts as not idle. */
   get hasWork(): boolean {
     const { startOffset, committedEndOffset } = this.#log;
-    return this.#isNeeded() && Math.max(this.#scannedEndOffset, startOffset) < committedEndOffset;
+    return this.isNeeded() && Math.max(this.#scannedEndOffset, startOffset) < committedEndOffset;
   }
 
   /** Indexes the next part of the committed log. */
@@ -70,7 +70,7 @@ export class IdleRuns {
 
   /** Whether the log may change the state from `offset` on. The part that waits for its scan is ignored. */
   hasChangesFrom(offset: number): boolean {
-    return !this.#isNeeded() || this.rangeFrom(offset).startOffset < this.#scannedEndOffset;
+    return !this.isNeeded() || this.rangeFrom(offset).startOffset < this.#scannedEndOffset;
   }
 
   /** The offset from which `count` records up to `endOffset` are not idle; negative if there are fewer. */

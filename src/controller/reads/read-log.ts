@@ -188,17 +188,26 @@ export class CommittedLog {
 
   #matching(unnamed: LogRecordJson, batch: DecodedBatch, filter?: LogFilter): LogRecordJson | null {
     if (filter?.types?.includes(unnamed.type) === false) return null;
+    // After a start the index is incomplete. The result must not depend on it.
+    const isIdle = unnamed.type === "NO_OP_RECORD" && batch.baseOffset === batch.lastOffset;
+    if (isIdle && unnamed.cause === undefined && this.#skipped(filter) !== undefined) return null;
     const record = this.#withTopicName(this.#withVoterChange(unnamed), batch);
     return filter === undefined || matches(record, filter, this.#stateAround(batch))
       ? record
       : null;
   }
 
+  /** The batches that a read of records with this filter leaves out. */
+  #skipped(filter?: LogFilter): IdleRuns | undefined {
+    const isSkipping = this.#idleRuns?.isNeeded() && !filter?.types?.includes("NO_OP_RECORD");
+    return isSkipping ? this.#idleRuns : undefined;
+  }
+
   /** The records that a read examines. A number is the next offset after idle batches. */
   #examined(range: LogRange, offset: number, endOffset: number): Iterable<Examined | number> {
     const { maxRecords, filter, backwards } = range;
     const count = filter === undefined ? maxRecords : MAX_DECODED;
-    const idle = filter?.types?.includes("NO_OP_RECORD") ? undefined : this.#idleRuns;
+    const idle = this.#skipped(filter);
     if (idle === undefined)
       return backwards ? this.#recordsBelow(offset, count) : this.#recordsFrom(offset, endOffset);
     return backwards

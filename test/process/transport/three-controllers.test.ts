@@ -87,7 +87,7 @@ test("three controllers elect a leader, serve HTTP at a follower, and survive ki
   const { offset } = await client.clusterConfigs.set("log.retention.ms", "1000");
   const waiting = client.log.read({ offset: offset! + 1, waitMs: 30_000 });
   await client.clusterConfigs.set("log.retention.ms", "2000");
-  expect((await waiting).value.data[0]).toMatchObject({ offset: offset! + 1 });
+  expect((await waiting).value.data[0]).toMatchObject({ data: { value: "2000" } });
   expect(await retention()).toBe("2000");
   const members = await client.quorum.listMembers().all();
   expect(members.map(({ controller_id }) => controller_id)).toEqual(ids);

@@ -49,7 +49,7 @@ function startLoad(quorate: Quorate) {
 }
 
 async function metric(quorate: Quorate, name: string, id: number): Promise<number> {
-  return metricByController((await quorate.client().gateway.metrics()).value, name).get(id) ?? -1;
+  return metricByController((await quorate.client(id).gateway.metrics()).value, name).get(id) ?? -1;
 }
 
 async function startQuorum(program: string, onLine: (id: number, line: string) => void) {

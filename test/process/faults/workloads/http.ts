@@ -40,7 +40,10 @@ interface HttpOptions {
 export function httpWorkload(options: HttpOptions): WorkloadPlan {
   return {
     // A frozen or starved controller must not cause fenced brokers, because some creations have to succeed.
-    quorum: { properties: { "broker.session.timeout.ms": "600000" } },
+    quorum: {
+      // The check finds lost records by gaps in the offsets, and reads of the log omit periodic NoOpRecords.
+      properties: { "broker.session.timeout.ms": "600000", "metadata.max.idle.interval.ms": "0" },
+    },
     create: (run) => new HttpWorkload(run, options),
   };
 }

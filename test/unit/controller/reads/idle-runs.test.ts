@@ -10,6 +10,7 @@ import { encodeRecord, type NewRecord } from "../../../../src/protocol/metadata-
 import { encodeBatch, readBatch } from "../../../../src/protocol/record-batch.ts";
 import { MemoryLog } from "../../../support/memory-log.ts";
 import { MemoryVersionedStore } from "../../../support/memory-versioned-store.ts";
+import { SnapshotCluster } from "../storage/snapshot-cluster.ts";
 
 const RECORDS: Readonly<Record<string, NewRecord>> = {
   ".": { type: "noOp", version: 0, data: {} },
@@ -18,7 +19,7 @@ const RECORDS: Readonly<Record<string, NewRecord>> = {
 };
 
 /** Each word is a batch of `RECORDS`. */
-function indexed(text: string) {
+function indexed(text: string, isScanned = true) {
   const log = new ApplyingLog(new MemoryLog(), new MemoryVersionedStore());
   for (const word of text.split(" ")) {
     const records = [...word].map((name) => ({ key: null, value: encodeRecord(RECORDS[name]!) }));
@@ -28,13 +29,13 @@ function indexed(text: string) {
   log.onCommit(log.endOffset);
   const budget = new WorkBudget();
   const idle = new IdleRuns(log, budget);
-  while (idle.hasWork) idle.scan();
+  while (isScanned && idle.hasWork) idle.scan();
   return { log, budget, idle };
 }
 
 /** Returns a function that reads from such a log. */
-function readerOf(text: string) {
-  const { log, budget, idle } = indexed(text);
+function readerOf(text: string, isScanned = true) {
+  const { log, budget, idle } = indexed(text, isScanned);
   const committed = new CommittedLog(log, budget, idle);
   return (range: Omit<Parameters<CommittedLog["read"]>[0], "form">) => {
     const at = { highWatermark: log.endOffset, epoch: 1 };
@@ -67,6 +68,28 @@ test("one read passes more idle batches than it may decode", () => {
     offsets: [2501, 0],
     nextOffset: 0,
   });
+});
+
+test("idle batches are left out also before they are indexed", () => {
+  const read = readerOf(". x . c .. .", false);
+  expect(read({ fromOffset: 0, maxRecords: 10 })).toEqual({ offsets: [1, 3, 4, 5], nextOffset: 7 });
+});
+
+test("a read that waits for records returns with the next change, and not with a periodic NoOpRecord", () => {
+  const cluster = new SnapshotCluster({ "metadata.max.idle.interval.ms": "500" });
+  const read = {
+    kind: "log",
+    sender: null,
+    form: "records",
+    maxRecords: 1,
+    maxWaitMs: 30_000,
+  } as const;
+  const reply = cluster.call(cluster.active, { ...read, fromOffset: cluster.endOffset });
+  cluster.run(3000);
+  expect(reply()).toBeNull();
+  cluster.createTopics(1);
+  cluster.run(10);
+  expect(reply()).toMatchObject({ records: [{ type: "TOPIC_RECORD" }] });
 });
 
 test("a filter that names NO_OP_RECORD gets the idle batches", () => {
