@@ -21,7 +21,8 @@ interface PlugIn {
   readonly advice: string;
 }
 
-const POLICIES = "Express its rules with `quorate policy set` (docs/operating/policies.md).";
+const POLICIES =
+  "Express its rules with `quorate policy set` (docs/operating/policies.md), as soon as no Apache controller is a voter.";
 const OWN_LOGIN =
   "Without it, the controller cannot obtain its credentials for other controllers. Put a password into sasl.jaas.config, directly or with a config provider, or use client certificates.";
 const OWN_CRYPTOGRAPHY =
