@@ -14,8 +14,8 @@ import type { RequestIdentity } from "../api/request-identity.ts";
 import { jsonOfLog, type ResultJson } from "../api/result-json.ts";
 import { type BatchChanges, WATCHED_TOPICS } from "../api/watch.ts";
 import type { ApplyingLog } from "../metadata/applying-log.ts";
+import type { IdleRuns } from "../metadata/idle-runs.ts";
 import { type DecodedBatch, DecodedBatchCache } from "./decoded-batch-cache.ts";
-import type { IdleRuns } from "./idle-runs.ts";
 import { concernsBroker, concernsTopic, dataOf, type StateAroundBatch } from "./log-filter.ts";
 import { describeVoterSet, voterSetsBefore } from "./voter-history.ts";
 

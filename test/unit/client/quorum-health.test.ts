@@ -127,6 +127,7 @@ test("a recovering controller shows its fault without a leader, and does not cou
   ]);
   expect(new Set(metrics.match(/^\w+/gm))).toEqual(
     new Set([
+      "kafka_controller_kafkacontroller_activecontrollercount",
       "quorate_controller_up",
       "quorate_controller_parked",
       "quorate_controller_fault",

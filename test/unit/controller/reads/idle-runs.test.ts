@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { WorkBudget } from "../../../../src/base/work-budget.ts";
 import { ApplyingLog } from "../../../../src/controller/metadata/applying-log.ts";
-import { IdleRuns } from "../../../../src/controller/reads/idle-runs.ts";
+import { IdleRuns } from "../../../../src/controller/metadata/idle-runs.ts";
 import { CommittedLog } from "../../../../src/controller/reads/read-log.ts";
 import { causeRecord } from "../../../../src/protocol/batch-cause.ts";
 import { encodeRecord, type NewRecord } from "../../../../src/protocol/metadata-record.ts";
