@@ -22,6 +22,8 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
     `policy ${policy} ${action === "block" ? "refused" : "warns about"} a change of topic ${topic} by ${principal}: ${problem}`,
   "authentication-failed": ({ host, listener, user, reason }) =>
     `${host} failed to authenticate${user === undefined ? "" : ` as ${user}`} on listener ${listener}: ${reason}`,
+  "forwarded-request-refused": ({ host, reason }) =>
+    `a request that ${host} has forwarded is refused: ${reason}`,
   "voter-refused": ({ host, voterId, reason }) =>
     `${host} cannot act as voter ${voterId}: ${reason}`,
   "replaced-secret-used": ({ host, tokenId, principal, revoked }) =>

@@ -35,6 +35,7 @@ import { ApiReads } from "./http/api-reads.ts";
 import { serveIdentity } from "./membership/identity-check.ts";
 import { OwnMembership } from "./membership/own-membership.ts";
 import { ApplyingLog } from "./metadata/applying-log.ts";
+import { IdleRuns } from "./metadata/idle-runs.ts";
 import { LocalMetadata } from "./metadata/local-metadata.ts";
 import type { NodeStores } from "./node-stores.ts";
 import { ElectionHistory } from "./quorum/election-history.ts";
@@ -114,7 +115,8 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   const logs = { events, faults, denials: new DenialLog(), audit: new AuditLog() };
   const quorum = { replica, metadata, leadership, scheduler, peerMessages, apachePeers };
   const listenerChecks = listenerChecksOf(settings, options);
-  const core = { settings, clock, budget, memory, prng, metrics, ...quorum, ...logs };
+  const idleRuns = idleRunsOf(settings, log, options);
+  const core = { settings, clock, idleRuns, budget, memory, prng, metrics, ...quorum, ...logs };
   const callers = new Callers(core);
   const authentication = new ApiAuthentication({ ...core, callers });
   const dispatcher = new RequestDispatcher({ ...core, authentication });
@@ -162,6 +164,15 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
 function listenerChecksOf({ document, membership }: Settings, { checksListeners }: BuildOptions) {
   const advertisedHost = isHosted(document) ? "localhost" : (membership.endpoints[0]?.host ?? "");
   return new ListenerChecks(checksListeners && !document.isFollower ? { advertisedHost } : null);
+}
+
+/** The index reads the whole log after each start, so a log without periodic NoOpRecords gets none. */
+function idleRunsOf({ document, config }: Settings, log: ApplyingLog, options: BuildOptions) {
+  const isPeriodic = document.isFollower === true || config.metadataMaxIdleIntervalMs > 0;
+  const { apachePeers } = options.peerMessages;
+  // A voter that has postponed its repair is needed for an election. Reading the damaged part would stop it again.
+  const isIntact = options.damage === null;
+  return new IdleRuns(log, options.budget, () => isIntact && (isPeriodic || apachePeers.wasMixed));
 }
 
 /** What Raft needs to know from the connections to other controllers. */

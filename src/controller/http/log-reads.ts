@@ -13,6 +13,7 @@ import type { ApacheLeader } from "../following/apache-leader.ts";
 import type { Following } from "../following/following.ts";
 import { Past, UnreadableOffsetError } from "../history/past.ts";
 import { CommittedChanges } from "../history/read-changes.ts";
+import type { IdleRuns } from "../metadata/idle-runs.ts";
 import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
 import { CommittedLog, type LogRead, type LogReply } from "../reads/read-log.ts";
@@ -38,6 +39,7 @@ export interface LogReadParts {
   readonly scheduler: Scheduler;
   readonly authentication: ApiAuthentication;
   readonly budget: WorkBudget;
+  readonly idleRuns: IdleRuns;
   readonly metrics: ControllerMetrics;
   readonly following: Following | null;
   readonly apacheLeader: ApacheLeader;
@@ -52,8 +54,7 @@ export class LogReads {
   constructor(parts: LogReadParts, parkedMemory: MemoryPool) {
     this.#parkedLogReads = new ParkedLogReads(parkedMemory);
     this.#parts = parts;
-    const { idleRuns } = parts.following ?? parts.apacheLeader;
-    this.#log = new CommittedLog(parts.metadata.log, parts.budget, idleRuns);
+    this.#log = new CommittedLog(parts.metadata.log, parts.budget, parts.idleRuns);
   }
 
   get #isServing(): boolean {
@@ -65,6 +66,12 @@ export class LogReads {
   get #highWatermark(): number {
     const { replica, metadata, leadership } = this.#parts;
     return leadership.isActive ? replica.highWatermark : metadata.committedEndOffset;
+  }
+
+  /** The start of the idle batches at the end of the log. */
+  get #idleOffset(): number {
+    const { idleRuns, metadata } = this.#parts;
+    return Math.max(idleRuns.rangeBelow(this.#highWatermark).endOffset, metadata.log.startOffset);
   }
 
   read(request: LogRead, nowMs: number, reply: Reply): void {
@@ -79,11 +86,20 @@ export class LogReads {
       return;
     }
     const waitMs = Math.min(Math.max(request.maxWaitMs, 0), MAX_LOG_WAIT_MS);
-    if (request.fromOffset < this.#highWatermark || waitMs === 0) {
+    // Feeds and watches advance with every batch, which keeps them at one offset, where they share their calls.
+    const awaitsChange =
+      request.form === "records" &&
+      !request.together &&
+      !request.filter?.types?.includes("NO_OP_RECORD");
+    const endOffset = awaitsChange ? this.#idleOffset : this.#highWatermark;
+    if (request.fromOffset < endOffset || waitMs === 0) {
       this.#schedule({ request, caller, reply });
       return;
     }
-    if (this.#parkedLogReads.add({ request, caller, deadlineMs: nowMs + waitMs, reply })) return;
+    if (
+      this.#parkedLogReads.add({ request, caller, deadlineMs: nowMs + waitMs, awaitsChange, reply })
+    )
+      return;
     // Refused rather than answered without records: the client would send the next read at once.
     reply({ kind: "refused", error: "THROTTLING_QUOTA_EXCEEDED", message: NO_MEMORY });
   }
@@ -105,7 +121,7 @@ export class LogReads {
       }
       return;
     }
-    for (const read of this.#parkedLogReads.take(this.#highWatermark, nowMs)) {
+    for (const read of this.#parkedLogReads.take(this.#highWatermark, nowMs, this.#idleOffset)) {
       this.#schedule(read);
     }
   }

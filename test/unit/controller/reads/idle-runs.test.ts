@@ -1,15 +1,16 @@
-/** Reads of a log in which most batches are the NoOpRecords of an idle Apache controller. */
+/** Reads of a log in which most batches are the NoOpRecords of an idle controller. */
 
 import { expect, test } from "vitest";
 import { WorkBudget } from "../../../../src/base/work-budget.ts";
 import { ApplyingLog } from "../../../../src/controller/metadata/applying-log.ts";
-import { IdleRuns } from "../../../../src/controller/reads/idle-runs.ts";
+import { IdleRuns } from "../../../../src/controller/metadata/idle-runs.ts";
 import { CommittedLog } from "../../../../src/controller/reads/read-log.ts";
 import { causeRecord } from "../../../../src/protocol/batch-cause.ts";
 import { encodeRecord, type NewRecord } from "../../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readBatch } from "../../../../src/protocol/record-batch.ts";
 import { MemoryLog } from "../../../support/memory-log.ts";
 import { MemoryVersionedStore } from "../../../support/memory-versioned-store.ts";
+import { SnapshotCluster } from "../storage/snapshot-cluster.ts";
 
 const RECORDS: Readonly<Record<string, NewRecord>> = {
   ".": { type: "noOp", version: 0, data: {} },
@@ -17,8 +18,8 @@ const RECORDS: Readonly<Record<string, NewRecord>> = {
   x: { type: "featureLevel", version: 0, data: { name: "x", featureLevel: 1 } },
 };
 
-/** Each word is a batch of `RECORDS`. Returns a function that reads from that log. */
-function readerOf(text: string) {
+/** Each word is a batch of `RECORDS`. */
+function indexed(text: string, isScanned = true) {
   const log = new ApplyingLog(new MemoryLog(), new MemoryVersionedStore());
   for (const word of text.split(" ")) {
     const records = [...word].map((name) => ({ key: null, value: encodeRecord(RECORDS[name]!) }));
@@ -28,7 +29,13 @@ function readerOf(text: string) {
   log.onCommit(log.endOffset);
   const budget = new WorkBudget();
   const idle = new IdleRuns(log, budget);
-  while (idle.hasWork) idle.scan();
+  while (isScanned && idle.hasWork) idle.scan();
+  return { log, budget, idle };
+}
+
+/** Returns a function that reads from such a log. */
+function readerOf(text: string, isScanned = true) {
+  const { log, budget, idle } = indexed(text, isScanned);
   const committed = new CommittedLog(log, budget, idle);
   return (range: Omit<Parameters<CommittedLog["read"]>[0], "form">) => {
     const at = { highWatermark: log.endOffset, epoch: 1 };
@@ -63,7 +70,38 @@ test("one read passes more idle batches than it may decode", () => {
   });
 });
 
+test("idle batches are left out also before they are indexed", () => {
+  const read = readerOf(". x . c .. .", false);
+  expect(read({ fromOffset: 0, maxRecords: 10 })).toEqual({ offsets: [1, 3, 4, 5], nextOffset: 7 });
+});
+
+test("a read that waits for records returns with the next change, and not with a periodic NoOpRecord", () => {
+  const cluster = new SnapshotCluster({ "metadata.max.idle.interval.ms": "500" });
+  const read = {
+    kind: "log",
+    sender: null,
+    form: "records",
+    maxRecords: 1,
+    maxWaitMs: 30_000,
+  } as const;
+  const reply = cluster.call(cluster.active, { ...read, fromOffset: cluster.endOffset });
+  cluster.run(3000);
+  expect(reply()).toBeNull();
+  cluster.createTopics(1);
+  cluster.run(10);
+  expect(reply()).toMatchObject({ records: [{ type: "TOPIC_RECORD" }] });
+});
+
 test("a filter that names NO_OP_RECORD gets the idle batches", () => {
   const filter = { types: ["NO_OP_RECORD"], topic: null, brokerId: null };
   expect(readerOf(". x .")({ fromOffset: 0, maxRecords: 10, filter }).offsets).toEqual([0, 2]);
+});
+
+test("the last records before each offset are counted without the idle batches", () => {
+  const { idle } = indexed(". . x . x. xx . . . c . .");
+  for (let end = 0; end <= 14; end++) {
+    const busy = [-4, -3, -2, -1, 2, 4, 5, 6, 7, 11].filter((offset) => offset < end);
+    const starts = [0, 1, 2, 3, 4].map((count) => idle.startOfLast(count, end));
+    expect(starts).toEqual([end, ...busy.slice(-4).reverse()]);
+  }
 });
