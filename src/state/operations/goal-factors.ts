@@ -24,7 +24,11 @@ export function* checkingGoalFactors(
 }
 
 /** The other goals keep the replication factor of every partition. */
-function* targetFactors(goal: OperationGoal, list: readonly Assignment[] | undefined, view: MetadataView) {
+function* targetFactors(
+  goal: OperationGoal,
+  list: readonly Assignment[] | undefined,
+  view: MetadataView,
+) {
   if (goal.kind === "replication-factor" && list === undefined) {
     const topic = view.topicById(goal.topicId)?.name ?? "";
     for (const { partition } of view.partitions(goal.topicId))

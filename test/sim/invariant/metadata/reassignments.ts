@@ -44,7 +44,8 @@ export class Reassignments implements Invariant {
       removing: data.removingReplicas ?? before.removing,
     };
     // As in Apache, one record can complete a reassignment with the previous ISR, and then elect another replica uncleanly.
-    const isUnclean = data.isr?.length === 1 && data.isr[0] === data.leader && !before.isr.includes(data.leader);
+    const isUnclean =
+      data.isr?.length === 1 && data.isr[0] === data.leader && !before.isr.includes(data.leader);
     const isCompletedFirst = isUnclean && problemOf(before, { ...after, isr: before.isr }) === null;
     const problem = isCompletedFirst ? null : problemOf(before, after);
     if (problem !== null) {
