@@ -13,7 +13,6 @@ import { createFetchHandler } from "./gateway/entry/serve.ts";
 import { consoleOf } from "./gateway/entry/serve-console.ts";
 import { RegistryObject } from "./gateway/registry/registry-object.ts";
 import { CallEntrypoint } from "./machine/call-entrypoint.ts";
-import { linkedGateway } from "./machine/controller-link.ts";
 import { dialPeers } from "./machine/dial-peers.ts";
 import { HostEntrypoint } from "./machine/host-entrypoint.ts";
 import { KafkaEntrypoint } from "./machine/tcp-listener.ts";
@@ -22,14 +21,10 @@ executionContext.waitUntil = waitUntil;
 
 const host = hostOf(env);
 if (host.kind === "machine") ControllerObject.connectPeers = dialPeers;
-const gateway =
-  host.kind === "machine-gateway"
-    ? linkedGateway(host)
-    : { hasRegistry: host.kind === "cloudflare" };
 
 export { CallEntrypoint, ControllerObject, HostEntrypoint, KafkaEntrypoint, RegistryObject };
 
 export default {
-  fetch: createFetchHandler(consoleOf(consoleFiles), gateway),
+  fetch: createFetchHandler(consoleOf(consoleFiles), { hasRegistry: host.kind === "cloudflare" }),
   scheduled: storeBackups,
 } satisfies ExportedHandler<Env> satisfies typeof quorate;

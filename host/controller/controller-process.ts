@@ -13,9 +13,9 @@ import type { VoterConditions } from "../workerd/recoveries.ts";
 import { Workerd } from "../workerd/workerd.ts";
 import { statusAt } from "./own-status.ts";
 
-/** The paths of the sockets. The host listens on `dialer` and `checks`, the gateway on `http`, and this process on the others. */
+/** The paths of the sockets. The host listens on `dialer` and `checks`, and this process on the others. */
 export type SocketPaths = Readonly<
-  Record<"host" | "http" | "calls" | "kafka" | "dialer" | "checks", string>
+  Record<"host" | "calls" | "kafka" | "dialer" | "checks", string>
 >;
 
 export interface ControllerProcessOptions {
@@ -43,14 +43,11 @@ const STATUS_TIMEOUT_MS = 1000;
 const WATCHDOG = "trap '' HUP INT TERM; read -r _; kill -s KILL $0";
 /** The Worker needs none of these. */
 const TLS_SECRET = /(^|\.)ssl\.(.*\.)?(password|key|chain|certificates)$/;
-/** Both sides of the socket `calls` need it. workerd then carries RPC on one connection. */
-export const RPC_OVER_HTTP = 'http = (capnpConnectHost = "rpc")';
 
 export function socketPaths(folder: string): SocketPaths {
   const pathOf = (name: string): string => join(folder, `${name}.sock`);
   return {
     host: pathOf("host"),
-    http: pathOf("http"),
     calls: pathOf("calls"),
     kafka: pathOf("kafka"),
     dialer: pathOf("dialer"),
@@ -161,7 +158,7 @@ function configParts(
     services: [dialer.service],
     sockets: [
       socket("host", "http = ()", '(name = "worker", entrypoint = "HostEntrypoint")'),
-      socket("calls", RPC_OVER_HTTP, '(name = "worker", entrypoint = "CallEntrypoint")'),
+      socket("calls", "http = ()", '(name = "worker", entrypoint = "CallEntrypoint")'),
       socket("kafka", "tcp = ()", kafkaService({ controllerId: nodeId, isBehindFront: true })),
     ],
     bindings: [

@@ -7,7 +7,7 @@ import { completeReplacement, hasReplacement } from "../storage/data/replacement
 export interface RunningController {
   /** Resolves with the reason when the controller cannot continue. */
   readonly failed: Promise<Error>;
-  /** Hands over the leadership, and ends the workerd processes. The lock and the sockets are released when this process exits. */
+  /** Hands over the leadership, and ends workerd. The lock and the sockets are released when this process exits. */
   stop(): Promise<void>;
 }
 

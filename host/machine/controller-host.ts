@@ -110,11 +110,10 @@ export async function startController(
     : await start(writeLine);
   const { clusterId } = document;
   writeEvent(writeLine, "controller-started", { controllerId: nodeId, clusterId, ...network });
-  const { failed, stop } = followReplacements(metadataDirectory, running, () => {
+  return followReplacements(metadataDirectory, running, () => {
     writeEvent(writeLine, "directory-replaced", { controllerId: nodeId });
     return supervise(file, { ...common, document: readDocument(file) }, http, writeLine);
   });
-  return { failed, stop: () => stop().then(() => http.stop()) };
 }
 
 async function readSetup(
@@ -223,7 +222,6 @@ async function supervise(
   if (workerd.failure !== null)
     writeLine(`controller ${nodeId} cannot open its database: ${workerd.failure}`);
   supervisor.add(PROCESS_NAME, workerd);
-  await http.startGateway();
   const onSetBack = async (reason: string): Promise<void> => {
     await workerd.prepareRestart();
     supervisor.restart(PROCESS_NAME, reason);

@@ -188,7 +188,6 @@ async function supervise(
   if (workerd.failure !== null)
     writeLine(`The follower cannot open its database: ${workerd.failure}`);
   supervisor.add(PROCESS_NAME, workerd);
-  await http.startGateway();
   const onSetBack = (reason: string): void => {
     supervisor.restart(PROCESS_NAME, reason);
     http.restartGateway(reason);
@@ -199,7 +198,7 @@ async function supervise(
     async stop() {
       endWatch();
       supervisor.close();
-      await Promise.all([workerd.stop(), http.stop()]);
+      await workerd.stop();
     },
   };
 }

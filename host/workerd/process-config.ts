@@ -28,8 +28,7 @@ export const QUARANTINED_LOGS = "QUARANTINED_LOGS";
 interface HostParts {
   /** Bindings that reach workerd as environment variables. The configuration contains only their names. */
   readonly secrets: Readonly<Record<string, string>>;
-  /** Null for a process without controllers, which gets no storage. */
-  readonly folder: string | null;
+  readonly folder: string;
   /** The Unix socket of `serveListenerChecks`, if the host has one. */
   readonly checksPath?: string | undefined;
   readonly services: readonly string[];
@@ -46,7 +45,7 @@ const V8_FLAGS = ["--no-async-stack-traces"];
 /** Returns the configuration of any local host as Cap'n Proto text. The Worker can reach only the services in `parts`. */
 export function workerdConfig(parts: HostParts): string {
   const { folder, secrets, sockets } = parts;
-  const storage = folder === null ? { services: [], bindings: [], fields: [] } : storageOf(folder);
+  const storage = storageOf(folder);
   const services = [
     '(name = "worker", worker = .worker)',
     ...storage.services,

@@ -44,8 +44,6 @@ export interface WorkerdOptions {
   readonly source: string;
   /** The result of `workerdConfig`. */
   readonly config: string;
-  /** Its name in the folder, for a second process there. */
-  readonly configFile?: string;
   /** The loopback port of the V8 inspector; absent for no inspector. */
   readonly inspectorPort?: number | undefined;
   /** The environment variables that the configuration refers to. */
@@ -81,9 +79,9 @@ export async function killAllWorkerd(): Promise<void> {
 
 /** Writes the Worker and the configuration into the folder. It may have been replaced since the last start. */
 function writeWorkerdFiles(options: WorkerdOptions): void {
-  const { folder, source, config, configFile = CONFIG_FILE } = options;
+  const { folder, source, config } = options;
   createPrivateFolder(resolve(folder, STORAGE_FOLDER));
-  const texts = { [WORKER_FILE]: source, [configFile]: config };
+  const texts = { [WORKER_FILE]: source, [CONFIG_FILE]: config };
   for (const [name, text] of Object.entries(texts)) {
     const path = resolve(folder, name);
     // A full disk must not prevent a restart.
@@ -141,7 +139,7 @@ export class Workerd {
   /** Kills the process if it runs, and starts it again; resolves when it listens. Throws if its folder is unusable. */
   async restart(): Promise<void> {
     await this.kill();
-    const { name, folder, sockets, secrets, onLine, configFile = CONFIG_FILE } = this.#options;
+    const { name, folder, sockets, secrets, onLine } = this.#options;
     for (const path of this.#options.socketPaths ?? []) rmSync(path, { force: true });
     writeWorkerdFiles(this.#options);
     const notices = this.#guard.beforeStart();
@@ -152,7 +150,7 @@ export class Workerd {
     const child = withPrivateUmask(() =>
       spawn(
         WORKERD,
-        ["serve", "--control-fd=3", ...flags, resolve(folder, configFile), "config"],
+        ["serve", "--control-fd=3", ...flags, resolve(folder, CONFIG_FILE), "config"],
         // Its own process group: Ctrl-C in the terminal would otherwise end it before the shutdown does.
         {
           stdio: ["ignore", "pipe", "pipe", "pipe", lockDescriptor ?? "ignore"],

@@ -20,8 +20,7 @@ test("a signal during a benchmark ends its controllers and removes their files",
   for await (const line of createInterface(run.stderr)) {
     if (line.endsWith("quorate, P2")) break;
   }
-  // Each controller has a second workerd for its gateway.
-  expect(processesAt(folder)).toHaveLength(6);
+  expect(processesAt(folder)).toHaveLength(3);
   run.kill("SIGTERM");
   const [exitCode] = await once(run, "exit");
   expect(exitCode).toBe(143);

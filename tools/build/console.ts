@@ -9,8 +9,12 @@ import { build, type Plugin } from "esbuild";
 const SOURCES = fileURLToPath(new URL("../../console", import.meta.url));
 const DIST = join(SOURCES, "dist");
 
-/** The source of the module: the page at "/", and the other files at paths that contain their hash. */
 async function consoleModule(): Promise<string> {
+  return `export default ${await consoleJson()};\n`;
+}
+
+/** An object with the page at "/", and the other files at paths that contain their hash. */
+export async function consoleJson(): Promise<string> {
   const { outputFiles } = await build({
     entryPoints: ["main.tsx", "styles/style.css", "icon.svg"].map((name) => join(SOURCES, name)),
     outdir: DIST,
@@ -30,7 +34,7 @@ async function consoleModule(): Promise<string> {
     files[served] = text;
     page = page.replaceAll(`"${basename(path)}"`, `"${served}"`);
   }
-  return `export default ${JSON.stringify({ ...files, "/": page })};\n`;
+  return JSON.stringify({ ...files, "/": page });
 }
 
 /** Provides the module from memory. */

@@ -1,4 +1,4 @@
-// The functions of ES2024 that the command uses and Node 20 lacks. The build puts them before the command and the bridge.
+// The functions that the command uses and Node 20 lacks. The build puts them before the command and the bridge.
 
 Map.groupBy ??= (items, keyOf) => {
   const groups = new Map();
@@ -10,6 +10,8 @@ Map.groupBy ??= (items, keyOf) => {
   }
   return groups;
 };
+
+URL.parse ??= (url, base) => (URL.canParse(url, base) ? new URL(url, base) : null);
 
 Promise.withResolvers ??= () => {
   const result = {};

@@ -5,6 +5,7 @@ import { copyFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from "
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type BuildOptions, build, type Plugin } from "esbuild";
+import { consoleJson } from "./console.ts";
 import { builtWorker } from "./worker.ts";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
@@ -20,10 +21,12 @@ const FOR_NODE = {
 
 /** The libraries whose code is in the command, the Worker, the console or the client. */
 const BUNDLED_LIBRARIES = [
+  "@hono/node-server",
   "@noble/hashes",
   "@preact/signals",
   "@preact/signals-core",
   "@valibot/to-json-schema",
+  "cborg",
   "commander",
   "eventsource-parser",
   "fastest-levenshtein",
@@ -89,6 +92,7 @@ export async function buildRuntime(dist: string): Promise<void> {
     banner: { js: "#!/usr/bin/env node" },
   });
   writeFileSync(join(dist, "worker.js"), await builtWorker());
+  writeFileSync(join(dist, "console.json"), await consoleJson());
 }
 
 /** Writes `quorate bridge` as one file that needs only Node. */

@@ -6,3 +6,8 @@ import { readFile } from "node:fs/promises";
 export function builtWorker(): Promise<string> {
   return readFile(new URL("worker.js", import.meta.url), "utf8");
 }
+
+/** Returns the files of the console by their paths. */
+export async function consoleFiles(): Promise<Record<string, string>> {
+  return JSON.parse(await readFile(new URL("console.json", import.meta.url), "utf8"));
+}

@@ -12,17 +12,22 @@ let source: Promise<string> | undefined;
 
 /** Returns the Worker with its console. A process bundles it once, in memory, so concurrent starts share no file. */
 export function builtWorker(): Promise<string> {
-  source ??= bundleInChildProcess();
+  source ??= inChildProcess(import.meta.url, "bundleWorker", WORKER_ENTRY);
   return source;
 }
 
+/** Returns the files of the console by their paths. */
+export async function consoleFiles(): Promise<Record<string, string>> {
+  return JSON.parse(await inChildProcess(import.meta.resolve("./console.ts"), "consoleJson"));
+}
+
 /**
- * The process of esbuild inherits the standard error, which makes writes to that pipe blocking. A stalled reader of the log would
+ * Calls a function that a module exports. The process of esbuild inherits the standard error, which makes writes to that pipe blocking. A stalled reader of the log would
  * then stop a controller.
  */
-async function bundleInChildProcess(): Promise<string> {
-  const script = `const { bundleWorker } = await import(${JSON.stringify(import.meta.url)});
-    process.stdout.write(await bundleWorker(${JSON.stringify(WORKER_ENTRY)}));`;
+async function inChildProcess(url: string, name: string, argument = ""): Promise<string> {
+  const script = `const module = await import(${JSON.stringify(url)});
+    process.stdout.write(await module.${name}(${JSON.stringify(argument)}));`;
   const args = ["--input-type=module", "--eval", script];
   const options = { maxBuffer: Number.POSITIVE_INFINITY };
   return (await promisify(execFile)(process.execPath, args, options)).stdout;

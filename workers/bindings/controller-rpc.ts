@@ -31,15 +31,20 @@ export interface Relay {
   relay(controllerId: number, call: RelayedCall): Promise<unknown>;
 }
 
-/** The reply to a call or the message of its error, with the controllers that can be called by now. */
+/** The result of `encodeReply` or the message of an error, with the controllers that can be called by now. */
 export type CallResult = { readonly controllerIds: readonly number[] } & (
-  | { readonly reply: unknown }
+  | { readonly reply: Uint8Array }
   | { readonly error: string }
 );
 
-/** The process with the controller, for a gateway in a process of its own (`machine/call-entrypoint.ts`). */
+/** A call for the controller of a process, or for another one to which the process relays it. */
+export interface ProcessCall {
+  readonly controllerId: number;
+  readonly call: RelayedCall;
+}
+
+/** The process with the controller, for a gateway outside it (`machine/call-entrypoint.ts`). */
 export interface ControllerProcess {
-  controllerIds(): Promise<readonly number[]>;
-  /** Calls the controller of the process, or relays the call to another one. */
-  call(controllerId: number, call: RelayedCall): Promise<CallResult>;
+  /** Null asks only for the ids of the controllers. Rejects if the process does not run. */
+  call(call: ProcessCall | null): Promise<CallResult>;
 }

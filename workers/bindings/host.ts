@@ -5,7 +5,6 @@ import { assert } from "../../src/base/assert.ts";
 import type { Damage } from "../../src/base/damage-error.ts";
 import type { FormatDocument } from "../../src/controller/api/format-document.ts";
 import type { Salvaged } from "../../src/controller/node-event.ts";
-import type { ControllerProcess } from "./controller-rpc.ts";
 
 export type Host =
   /** The hosted platform, or Miniflare in its place. Only here do controllers park, and do clusters have a registry. */
@@ -28,11 +27,9 @@ export interface MachineHost {
   readonly networkWarnings: readonly string[];
 }
 
-/** The gateway process of the same commands, which has no Durable Object. */
-export interface MachineGatewayHost {
+/** The gateway of the same commands, which runs in Node and has no Durable Object. */
+interface MachineGatewayHost {
   readonly kind: "machine-gateway";
-  readonly controllerId: number;
-  readonly process: ControllerProcess;
   readonly isFollower: boolean;
 }
 
@@ -58,7 +55,7 @@ export interface Dialer {
   connect(address: string): Socket;
 }
 
-/** The bindings that `host/workerd` and `host/controller` set. Texts are JSON unless they are an id or "true". Unset ones can be null. */
+/** The bindings that the local hosts set. Texts are JSON unless they are an id or "true". Unset ones can be null. */
 interface HostVariables {
   readonly IS_SINGLE_PROCESS?: string;
   readonly CONTROLLER_ID?: string;
@@ -66,8 +63,7 @@ interface HostVariables {
   readonly LISTENER_CHECKER?: { fetch(url: string, init: RequestInit): Promise<Response> };
   readonly FORMAT_DOCUMENT?: string;
   readonly NETWORK_WARNINGS?: readonly string[];
-  readonly PROCESS_OF_CONTROLLER?: ControllerProcess;
-  readonly IS_FOLLOWER?: string;
+  readonly GATEWAY_OF?: "controller" | "follower";
   readonly LOST_STORAGE?: string | null;
   readonly SALVAGED?: string | null;
   readonly QUARANTINED_LOGS?: string | null;
@@ -101,15 +97,8 @@ export function localStorageOf(env: object): LocalStorage | undefined {
 }
 
 function parseHost(variables: HostVariables): Host {
-  const { PROCESS_OF_CONTROLLER: process, DIALER: dialer, FORMAT_DOCUMENT: document } = variables;
-  const controllerId = Number(variables.CONTROLLER_ID);
-  if (process !== undefined)
-    return {
-      kind: "machine-gateway",
-      controllerId,
-      process,
-      isFollower: variables.IS_FOLLOWER === "true",
-    };
+  const { GATEWAY_OF: owner, DIALER: dialer, FORMAT_DOCUMENT: document } = variables;
+  if (owner !== undefined) return { kind: "machine-gateway", isFollower: owner === "follower" };
   if (dialer === undefined && variables.IS_SINGLE_PROCESS === undefined)
     return { kind: "cloudflare" };
   const storage = {
@@ -121,7 +110,7 @@ function parseHost(variables: HostVariables): Host {
   if (dialer === undefined) return { kind: "single-process", storage };
   return {
     kind: "machine",
-    controllerId,
+    controllerId: Number(variables.CONTROLLER_ID),
     storage,
     dialer,
     document: document === undefined ? undefined : JSON.parse(document),

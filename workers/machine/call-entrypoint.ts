@@ -1,39 +1,42 @@
-// What the gateway process of `quorate controller` asks of the process with the controller, through a private socket.
+// What the gateway of `quorate controller` asks of the process with the controller, through a private socket.
 
 import { WorkerEntrypoint } from "cloudflare:workers";
-import type {
-  CallResult,
-  ControllerProcess,
-  Relay,
-  RelayedCall,
-} from "../bindings/controller-rpc.ts";
+import type { ProcessCall, Relay, RelayedCall } from "../bindings/controller-rpc.ts";
 import { controllerStub, deployedIds, localController } from "../bindings/controller-stub.ts";
 import type { Env } from "../bindings/env.ts";
 import { machineOf } from "../bindings/host.ts";
 import { hostFaultsOf } from "../bindings/host-faults.ts";
 import { knownQuorum } from "../bindings/known-controllers.ts";
 import { asError } from "../controller/peer-transport.ts";
+import { decodeProcessCall, encodeReply, encodeResult } from "./gateway-codec.ts";
 import { KafkaTransport } from "./kafka-transport.ts";
 
-export class CallEntrypoint extends WorkerEntrypoint<Env> implements ControllerProcess {
-  async controllerIds(): Promise<readonly number[]> {
-    return deployedIds(this.env);
+export class CallEntrypoint extends WorkerEntrypoint<Env> {
+  /** Accepts the WebSocket of the gateway. A request for each call would cost more than most reads. */
+  override fetch(): Response {
+    const { 0: client, 1: server } = new WebSocketPair();
+    server.binaryType = "arraybuffer";
+    server.accept();
+    server.addEventListener("message", async ({ data }) => {
+      const [id, call] = decodeProcessCall(new Uint8Array(data as ArrayBuffer));
+      const outcome = await execute(this.env, call).then(
+        (reply) => ({ reply }),
+        (error: unknown) => ({ error: asError(error).message }),
+      );
+      const result = encodeResult(id, { ...outcome, controllerIds: deployedIds(this.env) });
+      if (server.readyState === WebSocket.OPEN) server.send(result);
+    });
+    return new Response(null, { status: 101, webSocket: client });
   }
+}
 
-  async call(controllerId: number, call: RelayedCall): Promise<CallResult> {
-    try {
-      const reply = await this.#execute(controllerId, call);
-      return { reply, controllerIds: deployedIds(this.env) };
-    } catch (error) {
-      return { error: asError(error).message, controllerIds: deployedIds(this.env) };
-    }
-  }
-
-  #execute(controllerId: number, call: RelayedCall): Promise<unknown> {
-    const stub = controllerStub(this.env, controllerId);
-    if (stub === null) return relay(this.env, controllerId, call);
-    return call.method === "api" ? stub.api(call.request) : stub.reads(call.requests);
-  }
+async function execute(env: Env, processCall: ProcessCall | null): Promise<Uint8Array> {
+  if (processCall === null) return new Uint8Array();
+  const { controllerId, call } = processCall;
+  const stub = controllerStub(env, controllerId);
+  if (stub === null) return encodeReply(call.method, await relay(env, controllerId, call));
+  const reply = await (call.method === "api" ? stub.api(call.request) : stub.reads(call.requests));
+  return encodeReply(call.method, reply);
 }
 
 /** Calls a controller on another machine over the connections of the local one, because those of a request end with it. */

@@ -1,4 +1,4 @@
-// Bounds the calls that a gateway in a process of its own has in flight at each controller. workerd runs everything that it has
+// Bounds the calls that the gateway of a machine has in flight at each controller. workerd runs everything that it has
 // read before it reads the next message of a voter, so this bound is what keeps HTTP clients from delaying the quorum.
 
 import { networkOf } from "../../src/base/ip-address.ts";
@@ -48,7 +48,6 @@ type InFlight = Record<"unverified" | "polls" | "changes" | "reads", Semaphore>;
 
 export class CallLimits {
   readonly #timers: Timers;
-  readonly #waitUntil: (work: Promise<unknown>) => void;
   readonly #byController = new Map<number, InFlight>();
   readonly #acceptedTokens = new AcceptedTokens();
   /** The work budget of a controller covers the computation of a reply, but not its transfer, and a cached reply needs only that. */
@@ -56,10 +55,8 @@ export class CallLimits {
   /** Equal replies in one batch are one object, which is transferred once. */
   readonly #charged = new WeakSet<object>();
 
-  /** `waitUntil` keeps a call going after its client has disconnected, because the controller still works on it. */
-  constructor(timers: Timers, waitUntil: (work: Promise<unknown>) => void) {
+  constructor(timers: Timers) {
     this.#timers = timers;
-    this.#waitUntil = waitUntil;
   }
 
   /** The same directory within the limits. A call that gets no turn in time is rejected, and not sent. */
@@ -91,9 +88,7 @@ export class CallLimits {
 
   #run(call: Call): Promise<Replies> {
     const maxWaitMs = call.request.kind === "log" ? call.request.maxWaitMs : 0;
-    const replies = maxWaitMs > 0 ? this.#poll(call, maxWaitMs) : this.#callInTurn(call);
-    this.#waitUntil(replies.catch(() => undefined));
-    return replies;
+    return maxWaitMs > 0 ? this.#poll(call, maxWaitMs) : this.#callInTurn(call);
   }
 
   /** Only a permitted read that has found no record becomes a poll, so that invalid tokens and large pages cannot avoid their limits. */

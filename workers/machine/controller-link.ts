@@ -1,56 +1,41 @@
-// How the gateway process of `quorate controller` reaches the process of its controller (`workers/machine/call-entrypoint.ts`).
+// How the gateway of `quorate controller` reaches the controllers, through the process of its own one (`call-entrypoint.ts`).
 
 import type { ApiReply, ApiRequest } from "../../src/controller/call-table.ts";
 import { isCoalescedLogRead } from "../bindings/batched-reads.ts";
-import type { ControllerProcess, ControllerRpc, RelayedCall } from "../bindings/controller-rpc.ts";
-import type { MachineGatewayHost } from "../bindings/host.ts";
-import { realTimers, wait, withDeadline } from "../bindings/timers.ts";
-import { executionContext } from "../bindings/wait-until.ts";
+import type {
+  ControllerProcess,
+  ControllerRpc,
+  ProcessCall,
+  RelayedCall,
+} from "../bindings/controller-rpc.ts";
+import { realTimers, withDeadline } from "../bindings/timers.ts";
 import { withSecret } from "../gateway/auth/bearer.ts";
 import { batchingCalls } from "../gateway/directory/durable-object-directory.ts";
 import type { GatewayOptions } from "../gateway/entry/serve.ts";
-import type { ControllerDirectory } from "../gateway/quorum/controller-directory.ts";
 import { CallLimits, type LogRequest } from "./call-limits.ts";
+import { decodeReply } from "./gateway-codec.ts";
 
 /** The controller itself updates the list of the others as often. */
 const FRESH_MS = 1000;
 const TIMEOUT_MS = 5000;
-const POLL_MS = 2;
 
-const waitUntil = (work: Promise<unknown>): void => executionContext.waitUntil?.(work);
-const limits = new CallLimits(realTimers, waitUntil);
-let known = { ids: [] as readonly number[], sinceMs: 0 };
-/** The last question of `isRunning`. Its result is null while it is pending. */
-let question = { result: false as boolean | null, askedMs: 0 };
-
-export function linkedGateway(host: MachineGatewayHost): GatewayOptions {
-  return {
-    hasRegistry: false,
-    directoryOf: () => linkedDirectory(host),
-    isRunning: () => isRunning(host.process),
-  };
-}
-
-/** The controllers that the process knows, within the limits on calls. */
-function linkedDirectory(host: MachineGatewayHost): ControllerDirectory {
-  const call = batchingCalls((id) => linkedStub(host, id));
-  return limits.around({ ids: () => known.ids, nearestId: host.controllerId, call });
+/** A gateway for the controllers that the process knows, within the limits on calls. */
+export function linkedGateway(ownId: number, process: ControllerProcess): GatewayOptions {
+  const link = new ControllerLink(process);
+  const limits = new CallLimits(realTimers);
+  const call = batchingCalls((id) => linkedStub(link, limits, { id, isOwn: id === ownId }));
+  const directory = limits.around({ ids: () => link.controllerIds, nearestId: ownId, call });
+  return { hasRegistry: false, directoryOf: () => directory, isRunning: () => link.isRunning() };
 }
 
 function linkedStub(
-  { process, controllerId: ownId }: MachineGatewayHost,
-  id: number,
+  link: ControllerLink,
+  limits: CallLimits,
+  { id, isOwn }: { readonly id: number; readonly isOwn: boolean },
 ): Omit<ControllerRpc, "fetch"> {
-  const prepared = (request: unknown): unknown => (id === ownId ? request : withSecret(request));
-  const send = async (call: RelayedCall): Promise<unknown> => {
-    const result = await process.call(id, call).catch((error: unknown) => {
-      known.sinceMs = 0;
-      throw error;
-    });
-    known = { ids: result.controllerIds, sinceMs: Date.now() };
-    if ("error" in result) throw new Error(result.error);
-    return result.reply;
-  };
+  const prepared = (request: unknown): unknown => (isOwn ? request : withSecret(request));
+  const send = async (call: RelayedCall): Promise<unknown> =>
+    decodeReply(call.method, await link.send({ controllerId: id, call }));
   const reads = (requests: readonly unknown[]) =>
     send({ method: "reads", requests: requests.map(prepared) }) as Promise<ApiReply[]>;
   return {
@@ -62,33 +47,38 @@ function linkedStub(
   };
 }
 
-/** Whether the process has responded within the last second. Asks it if necessary, once for all requests. */
-function isRunning(process: ControllerProcess): true | Promise<boolean> {
-  return Math.abs(Date.now() - known.sinceMs) < FRESH_MS || ask(process);
-}
+class ControllerLink {
+  controllerIds: readonly number[] = [];
+  readonly #process: ControllerProcess;
+  #respondedMs = 0;
+  #question: Promise<boolean> | null = null;
 
-/** A request polls for the result, because the promise of another request would resume it in the wrong context. */
-async function ask(process: ControllerProcess): Promise<boolean> {
-  const isPending = ({ result, askedMs }: typeof question): boolean =>
-    result === null && Math.abs(Date.now() - askedMs) < TIMEOUT_MS;
-  if (isPending(question)) {
-    const shared = question;
-    for (let pauseMs = POLL_MS; isPending(shared); pauseMs = Math.min(2 * pauseMs, FRESH_MS))
-      await wait(realTimers, pauseMs);
-    return shared.result === true;
+  constructor(process: ControllerProcess) {
+    this.#process = process;
   }
-  const own: typeof question = { result: null, askedMs: Date.now() };
-  question = own;
-  const asked = withDeadline(realTimers, TIMEOUT_MS, process.controllerIds()).then(
-    (ids) => {
-      known = { ids, sinceMs: Date.now() };
-      own.result = true;
-    },
-    () => {
-      own.result = false;
-    },
-  );
-  waitUntil(asked);
-  await asked;
-  return own.result === true;
+
+  async send(call: ProcessCall | null): Promise<Uint8Array> {
+    const result = await this.#process.call(call).catch((error: unknown) => {
+      this.#respondedMs = 0;
+      throw error;
+    });
+    this.controllerIds = result.controllerIds;
+    this.#respondedMs = Date.now();
+    if ("error" in result) throw new Error(result.error);
+    return result.reply;
+  }
+
+  /** Whether the process has responded within the last second. Asks it if necessary, once for all requests. */
+  isRunning(): true | Promise<boolean> {
+    if (Math.abs(Date.now() - this.#respondedMs) < FRESH_MS) return true;
+    this.#question ??= withDeadline(realTimers, TIMEOUT_MS, this.send(null))
+      .then(
+        () => true,
+        () => false,
+      )
+      .finally(() => {
+        this.#question = null;
+      });
+    return this.#question;
+  }
 }

@@ -8,7 +8,7 @@ import {
   MAX_BATCH_SIZE,
   sharedQueryOf,
 } from "../bindings/batched-reads.ts";
-import type { RelayedCall } from "../bindings/controller-rpc.ts";
+import type { CallResult, ProcessCall, RelayedCall } from "../bindings/controller-rpc.ts";
 
 const CALL = v.variant("method", [
   v.object({ method: v.literal("api"), request: RELAYED_REQUEST }),
@@ -47,6 +47,23 @@ export function encodeCall(call: RelayedCall): Uint8Array {
 /** Throws unless the bytes are a call that a controller can execute: an exception in its node would abort the object. */
 export function decodeCall(bytes: Uint8Array): RelayedCall {
   return v.parse(CALL, decode(bytes), { abortEarly: true });
+}
+
+/** The messages between a gateway and the process of its own controller. Both sides trust each other. */
+export function encodeProcessCall(id: number, call: ProcessCall | null): Uint8Array {
+  return encode([id, call]);
+}
+
+export function decodeProcessCall(bytes: Uint8Array): [id: number, call: ProcessCall | null] {
+  return decode(bytes) as [number, ProcessCall | null];
+}
+
+export function encodeResult(id: number, result: CallResult): Uint8Array {
+  return encode([id, result]);
+}
+
+export function decodeResult(bytes: Uint8Array): [id: number, result: CallResult] {
+  return decode(bytes) as [number, CallResult];
 }
 
 /** Replies to `reads` that are the same object are encoded once, as in a call between Durable Objects. */

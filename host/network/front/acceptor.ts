@@ -20,8 +20,6 @@ export interface FrontOptions {
   readonly port: number;
   /** Null for a listener without TLS. */
   readonly tls: ListenerTls | null;
-  /** The Unix socket of workerd. It need not exist yet: until it does, clients are turned away. */
-  readonly socketPath: string;
   readonly writeLine: WriteLine;
   /** Replaces values of `CONNECTIONS`. */
   readonly limits?: Partial<Limits>;

@@ -1,17 +1,16 @@
-// The front of the HTTP listener: a reverse proxy that ends TLS, names the client's address, and closes idle and slow
-// connections, which a Worker cannot do.
+// The front of the HTTP listener. It ends TLS, names the client's address, closes idle and slow connections, and passes the requests
+// to the gateway.
 
 import {
-  Agent,
   createServer,
   type IncomingMessage,
-  type OutgoingHttpHeaders,
   type Server,
   type ServerResponse,
   STATUS_CODES,
 } from "node:http";
 import { createServer as createHttpsServer } from "node:https";
 import type { Socket } from "node:net";
+import { getRequestListener, type HttpBindings } from "@hono/node-server";
 import { ConnectionLimit } from "../../../src/limits/connection-limit.ts";
 import { CONNECTIONS } from "../../../src/limits/limits.ts";
 import {
@@ -20,11 +19,13 @@ import {
   CLIENT_ADDRESS_HEADER,
 } from "../../../workers/gateway/http/front-headers.ts";
 import { Acceptor, type Front, type FrontOptions, TCP_OPTIONS } from "./acceptor.ts";
-import { proxyRequest } from "./http-proxy.ts";
 import { demandToken, isAdmitted, type LocalToken } from "./local-token.ts";
-import { connectToWorkerd } from "./workerd-socket.ts";
+
+/** `abort` closes the connection of the request. */
+export type Gateway = (request: Request, abort: () => void) => Response | Promise<Response>;
 
 export interface HttpFrontOptions extends FrontOptions {
+  readonly gateway: Gateway;
   /** Of the stores of all listeners, for `/metrics`. */
   readonly expiries: () => readonly CertificateExpiry[];
   /** If present, the front authenticates clients with it, and the gateway gets no token. */
@@ -35,15 +36,14 @@ export interface HttpFrontOptions extends FrontOptions {
 const MAX_PIPELINED_REQUESTS = 4;
 /** Longer than the usual interval of Prometheus, and than the time after which clients and proxies close idle connections. */
 const IDLE_TIMEOUT_MS = 65_000;
-/** Shorter than workerd's 5 s, so that no request meets a connection that workerd is closing. */
-const WORKERD_IDLE_TIMEOUT_MS = 2000;
 /** The time for a whole request, as a multiple of that for its headers. */
 const REQUEST_TIMEOUT_FACTOR = 6;
+
+const INVALID_TARGET = { error_code: 400, message: "Invalid Host header or request target." };
 
 interface HttpConnection {
   readonly socket: Socket;
   readonly address: string;
-  readonly agent: Agent;
   /** The number of requests without a complete response. */
   inFlight: number;
   /** Resolves when the newest request has its response. */
@@ -52,37 +52,33 @@ interface HttpConnection {
 }
 
 /**
- * Listens, and forwards HTTP requests to an `http` socket of workerd. The Worker gets the client's address if
+ * Listens, and passes HTTP requests to the gateway. It uses the client's address if
  * `quorate.http.client.address.header` is `CLIENT_ADDRESS_HEADER`. Rejects if it cannot listen.
  */
 export function startHttpFront(options: HttpFrontOptions): Promise<Front> {
   const connections = new WeakMap<Socket, HttpConnection>();
   const limits = { total: CONNECTIONS.http, ...options.limits };
   const acceptor: Acceptor = new Acceptor({ ...options, limits }, ({ socket, host: address }) => {
-    const agent = agentOf(options.socketPath);
     const connection = {
       socket,
       address,
-      agent,
       inFlight: 0,
       lastResponse: Promise.resolve(),
       lastResponseAt: performance.now(),
     };
     connections.set(socket, connection);
-    socket.once("close", () => {
-      limit.remove(connection);
-      agent.destroy();
-    });
+    socket.once("close", () => limit.remove(connection));
     limit.add(connection)?.connection.socket.destroy();
   });
   const limit = new ConnectionLimit<HttpConnection>(acceptor.limits.total);
+  const requests = new Requests(options, acceptor.limits.total);
   const server = createFrontServer(acceptor, options);
   // Node hides the headers beyond its default number, but still obeys their Content-Length. Their size remains limited.
   server.maxHeadersCount = 0;
   server.on("request", (request, response) => {
     // The parser can still deliver a request that has arrived together with a refused certificate.
     const connection = connections.get(request.socket);
-    if (connection !== undefined) serve(connection, request, response, options);
+    if (connection !== undefined) requests.serve(connection, request, response);
   });
   server.on("clientError", (error: Error & { rawPacket?: Buffer }, socket: Socket) => {
     if (error.rawPacket !== undefined) acceptor.checkFirstBytes(socket, error.rawPacket);
@@ -111,34 +107,84 @@ function createFrontServer(acceptor: Acceptor, { tls }: FrontOptions): Server {
   return server;
 }
 
-function serve(
-  connection: HttpConnection,
-  request: IncomingMessage,
-  response: ServerResponse,
-  options: HttpFrontOptions,
-): void {
-  const { socket, address, agent } = connection;
-  if (++connection.inFlight > MAX_PIPELINED_REQUESTS) socket.destroy();
-  if (socket.destroyed) return;
-  response.once("close", () => {
-    connection.inFlight -= 1;
-    connection.lastResponseAt = performance.now();
-  });
-  const { localToken } = options;
-  if (localToken !== undefined) {
-    if (!isAdmitted(request, localToken)) {
+class Requests {
+  readonly #options: HttpFrontOptions;
+  readonly #maxAbandoned: number;
+  /** By address, the requests on which the gateway still works although their connections have closed. */
+  readonly #abandoned = new Map<string, number>();
+  #abandonedCount = 0;
+  readonly #addresses = new WeakMap<IncomingMessage, string>();
+  readonly #listener = getRequestListener(
+    (request, bindings) => this.#respond(request, bindings as HttpBindings),
+    {
+      errorHandler: () => Response.json(INVALID_TARGET, { status: 400 }),
+      // The library's faster Response loses changed headers when it is copied.
+      overrideGlobalObjects: false,
+    },
+  );
+
+  constructor(options: HttpFrontOptions, maxAbandoned: number) {
+    this.#options = options;
+    this.#maxAbandoned = maxAbandoned;
+  }
+
+  serve(connection: HttpConnection, request: IncomingMessage, response: ServerResponse): void {
+    const { socket, address } = connection;
+    // The limit on connections does not bound the memory of requests that have lost theirs.
+    const isExcess = this.#abandonedCount >= this.#maxAbandoned && this.#abandoned.has(address);
+    if (++connection.inFlight > MAX_PIPELINED_REQUESTS || isExcess) socket.destroy();
+    if (socket.destroyed) return;
+    const closed = new Promise<void>((resolve) => {
+      response.once("close", () => {
+        connection.inFlight -= 1;
+        connection.lastResponseAt = performance.now();
+        resolve();
+      });
+    });
+    const { localToken } = this.#options;
+    if (localToken !== undefined && !isAdmitted(request, localToken)) {
       demandToken(response, localToken);
       return;
     }
-    delete request.headers.authorization;
+    this.#addresses.set(request, address);
+    // Pipelined requests run one after the other, so that changes keep their order.
+    connection.lastResponse = connection.lastResponse.then(() => {
+      if (!socket.destroyed) void this.#listener(request, response);
+      return closed;
+    });
   }
-  const headers = frontHeaders(request, address, options);
-  // Pipelined requests are forwarded one after the other, so that changes keep their order.
-  connection.lastResponse = connection.lastResponse.then(async () => {
-    if (socket.destroyed) return;
-    proxyRequest(request, response, { agent, headers });
-    await new Promise((resolve) => response.once("close", resolve));
-  });
+
+  async #respond(request: Request, { incoming, outgoing }: HttpBindings): Promise<Response> {
+    const { gateway, localToken, expiries } = this.#options;
+    const address = this.#addresses.get(incoming) ?? "";
+    const { headers } = request;
+    headers.set(CLIENT_ADDRESS_HEADER, address);
+    if (localToken !== undefined) headers.delete("Authorization");
+    if (incoming.url?.startsWith("/metrics"))
+      headers.set(CERTIFICATES_HEADER, JSON.stringify(expiries()));
+    let isAbandoned = false;
+    const onAbandoned = (): void => {
+      isAbandoned = true;
+      this.#countAbandoned(address, 1);
+    };
+    outgoing.once("close", onAbandoned);
+    try {
+      const response = await gateway(request, () => outgoing.destroy());
+      if (!outgoing.destroyed) return response;
+      await response.body?.cancel();
+      return new Response();
+    } finally {
+      outgoing.off("close", onAbandoned);
+      if (isAbandoned) this.#countAbandoned(address, -1);
+    }
+  }
+
+  #countAbandoned(address: string, change: number): void {
+    const count = (this.#abandoned.get(address) ?? 0) + change;
+    this.#abandonedCount += change;
+    if (count === 0) this.#abandoned.delete(address);
+    else this.#abandoned.set(address, count);
+  }
 }
 
 /** Node would send 408 also on an unused connection, where a client can take it for the response to its first request. */
@@ -147,27 +193,4 @@ function closeAfterError(socket: Socket, { code }: NodeJS.ErrnoException, isIdle
   if (isIdle && code !== "ERR_HTTP_REQUEST_TIMEOUT" && socket.writable)
     socket.write(`HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\nConnection: close\r\n\r\n`);
   socket.destroy();
-}
-
-/**
- * Each client connection has its own connections to workerd. If Node and workerd disagree on where a request ends, its rest then
- * cannot become the start of a request with the token of another client.
- */
-function agentOf(socketPath: string): Agent {
-  const agent = new Agent({ keepAlive: true, timeout: WORKERD_IDLE_TIMEOUT_MS });
-  agent.createConnection = () => connectToWorkerd(socketPath);
-  return agent;
-}
-
-/** The names are in lower case, as those of the request that they replace. */
-function frontHeaders(
-  { url }: IncomingMessage,
-  address: string,
-  { tls, expiries }: HttpFrontOptions,
-): OutgoingHttpHeaders {
-  const headers = { [CLIENT_ADDRESS_HEADER.toLowerCase()]: address };
-  if (tls !== null) headers["x-forwarded-proto"] = "https";
-  if (url?.startsWith("/metrics"))
-    headers[CERTIFICATES_HEADER.toLowerCase()] = JSON.stringify(expiries());
-  return headers;
 }

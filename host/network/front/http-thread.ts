@@ -1,16 +1,24 @@
-// The thread of the HTTP front. The main thread carries the traffic between the voters, and HTTP clients must not occupy it.
+// The thread of the HTTP front and the gateway. The main thread carries the traffic between the voters, and HTTP clients must not
+// occupy it.
 
+import { constants, getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 import type { CertificateExpiry } from "../../../workers/gateway/http/front-headers.ts";
 import { ListenerTls } from "../tls/listener-tls.ts";
+import { openGateway } from "./gateway.ts";
 import { startHttpFront } from "./http-front.ts";
-import { lowerPriority } from "./lower-priority.ts";
-import type { ThreadData, ThreadMessage } from "./threaded-http-front.ts";
+import type { ThreadData } from "./threaded-http-front.ts";
 
-const { protocol, properties, expiries, ...address } = workerData as ThreadData;
-const post = (message: ThreadMessage): void => parentPort?.postMessage(message);
-const writeLine = (line: string): void => post({ line });
+/** A third of the usual share on Linux. With less, other programs of a busy machine would make health checks time out. */
+const NICE_STEPS = 5;
+
+const { protocol, gateway, expiries, ...address } = workerData as ThreadData;
+const writeLine = (line: string): void => console.log(line);
 const listener = protocol.toUpperCase();
+const { properties } = gateway;
+
+// As in a Worker, the failure of one request does not end the others.
+process.on("unhandledRejection", (error) => console.error("The gateway has failed:", error));
 
 let ofOtherListeners = expiries;
 parentPort?.on("message", (newer: readonly CertificateExpiry[]) => {
@@ -24,8 +32,15 @@ const { port } = await startHttpFront({
   ...address,
   listener,
   tls,
+  gateway: await openGateway(gateway),
   expiries: () => [...ofOtherListeners, ...(tls?.expiries() ?? [])],
   writeLine,
 });
-if (process.platform === "linux") lowerPriority(0);
-post({ port });
+try {
+  // Only on Linux does a thread have a priority of its own.
+  if (process.platform === "linux")
+    setPriority(Math.min(getPriority() + NICE_STEPS, constants.priority.PRIORITY_LOW));
+} catch {
+  // A sandbox forbids the call.
+}
+parentPort?.postMessage(port);

@@ -41,6 +41,8 @@ export function watchForDialer(socket: Socket): () => void {
 }
 
 export interface KafkaFrontOptions extends FrontOptions {
+  /** The Unix socket of workerd. It need not exist yet: until it does, clients are turned away. */
+  readonly socketPath: string;
   /** max.connection.creation.rate; no limit by default. */
   readonly acceptsPerSecond?: number;
 }

@@ -15,7 +15,7 @@ export interface LocalToken {
 /** What the console needs before its sign-in, and the health checks. Nothing here can be normalized to another path. */
 const PUBLIC_TARGET =
   /^\/(?:|log|compare|tour|docs|livez|readyz|openapi\.json|v1\/metadata\/id|(?:assets|topics|brokers)(?:\/[\w-][\w.-]*)*)(?:\?|$)/;
-/** workerd joins the Host header and the target to a URL, so a header with a slash would replace the path. */
+/** The Host header and the target are joined to a URL, so a header with a slash would replace the path. */
 const PLAIN_HOST = /^[\w.:[\]-]+$/;
 
 /** Whether a request has the token, or needs none. */

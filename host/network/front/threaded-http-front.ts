@@ -1,27 +1,24 @@
-// Runs the HTTP front in a thread of its own (`http-thread.ts`), which can end and start again without the other listeners.
+// Runs the HTTP front and the gateway in a thread of their own (`http-thread.ts`), which can end and start again without the other listeners.
 
 import { extname } from "node:path";
+import { createInterface } from "node:readline";
 import { Worker } from "node:worker_threads";
 import type { CertificateExpiry } from "../../../workers/gateway/http/front-headers.ts";
 import type { WriteLine } from "../../output/write-event.ts";
 import type { ListenerTls } from "../tls/listener-tls.ts";
+import type { GatewaySettings } from "./gateway.ts";
 import type { LocalToken } from "./local-token.ts";
 
 export interface ThreadData {
   readonly protocol: "http" | "https";
   readonly host: string;
   readonly port: number;
-  readonly socketPath: string;
+  readonly gateway: GatewaySettings;
   /** See `HttpFrontOptions`. */
   readonly localToken?: LocalToken | undefined;
-  /** All properties of the controller, with their secrets. */
-  readonly properties: Readonly<Record<string, string>>;
   /** Of the other listeners. Each message to the thread replaces them. */
   readonly expiries: readonly CertificateExpiry[];
 }
-
-/** A line of the log, or the port once the thread listens. */
-export type ThreadMessage = { readonly line: string } | { readonly port: number };
 
 interface ThreadedHttpFrontOptions extends Omit<ThreadData, "expiries"> {
   /** The TLS material of the other listeners, for the expiry at `/metrics`. */
@@ -34,6 +31,7 @@ interface ThreadedHttpFrontOptions extends Omit<ThreadData, "expiries"> {
 const THREAD = new URL(`./http-thread${extname(import.meta.url)}`, import.meta.url);
 /** V8 lets the young generation of a busy thread grow to 48 MB. With a higher limit, the old one grows to four times its live size. */
 const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 8, maxOldGenerationSizeMb: 512 };
+const THREAD_OPTIONS = { resourceLimits: RESOURCE_LIMITS, stdout: true, stderr: true };
 
 export class ThreadedHttpFront {
   readonly #options: ThreadedHttpFrontOptions;
@@ -53,18 +51,22 @@ export class ThreadedHttpFront {
     return this.#thread === null ? null : process.pid;
   }
 
-  /** Starts the thread. Rejects with a message for the operator if it cannot listen. */
-  restart(): Promise<void> {
+  /** Ends the thread if it runs, and starts it. Rejects with a message for the operator if it cannot listen. */
+  async restart(): Promise<void> {
+    const previous = this.#thread;
+    this.#thread = null;
+    await previous?.terminate();
     const { monitored: _, writeLine, onExit, ...data } = this.#options;
     const workerData: ThreadData = { ...data, port: this.port, expiries: this.#expiries() };
-    const thread = new Worker(THREAD, { workerData, resourceLimits: RESOURCE_LIMITS });
+    const thread = new Worker(THREAD, { ...THREAD_OPTIONS, workerData });
+    for (const input of [thread.stdout, thread.stderr])
+      createInterface({ input }).on("line", writeLine);
     this.#thread = thread;
     return new Promise((resolve, reject) => {
       let failure = new Error("the thread has ended");
       let isListening = false;
-      thread.on("message", (message: ThreadMessage) => {
-        if ("line" in message) return writeLine(message.line);
-        this.port = message.port;
+      thread.on("message", (port: number) => {
+        this.port = port;
         isListening = true;
         resolve();
       });
@@ -72,6 +74,7 @@ export class ThreadedHttpFront {
         failure = error;
       });
       thread.once("exit", () => {
+        if (this.#thread !== thread) return;
         this.#thread = null;
         if (isListening) onExit(failure.message);
         else reject(failure);

@@ -1,7 +1,6 @@
 /** `quorate controller` with one voter. */
 
 import { rmSync } from "node:fs";
-import { getPriority } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";
@@ -10,16 +9,15 @@ import { identityOf, runningProcesses } from "../../../host/storage/data/running
 import { startControllers } from "../../harness/controllers.ts";
 import { testFolder } from "../../support/command.ts";
 
-function workerdOf(directory: string, config: "workerd" | "gateway"): number {
+function workerdOf(directory: string): number {
   const [pid, ...others] = runningProcesses()
     .filter(({ command }) => command.includes("workerd serve") && command.includes(directory))
-    .filter(({ command }) => command.includes(`${config}.capnp`))
     .map((process) => process.pid);
   if (pid === undefined || others.length > 0) throw new Error("Expected one workerd process");
   return pid;
 }
 
-test("a standalone controller serves both listeners, survives its gateway, takes both processes with it when it is killed, and does not start empty after a loss", async () => {
+test("a standalone controller serves both listeners, restarts workerd, takes it with it when it is killed, and does not start empty after a loss", async () => {
   const addScram = ["SCRAM-SHA-256=[name=alice,password=secret]"];
   const quorum = await startControllers({ folder: testFolder(), format: { addScram } });
   onTestFinished(quorum.close);
@@ -34,31 +32,17 @@ test("a standalone controller serves both listeners, survives its gateway, takes
     brokers: [{ brokerId: 1, host: "127.0.0.1", port: controller.port }],
   });
 
-  const workerd = workerdOf(controller.directory, "workerd");
-  const stalled = workerdOf(controller.directory, "gateway");
-  expect(getPriority(stalled)).toBe(Math.min(getPriority(workerd) + 5, 19));
-  process.kill(stalled, "SIGSTOP");
-  const entity = [{ entityType: "user", entityName: "alice" }];
-  const entries = [{ entity, ops: [{ key: "request_percentage", value: 1, remove: false }] }];
-  expect(await kafka.call("alterClientQuotas", { entries })).toMatchObject({
-    entries: [{ errorCode: 0 }],
-  });
-  process.kill(stalled, "SIGKILL");
-  const readiness = async () => (await fetch(`${controller.baseUrl}/readyz`)).status;
-  await expect.poll(readiness, { timeout: 20_000 }).toBe(200);
-  expect(workerdOf(controller.directory, "workerd")).toBe(workerd);
   kafka.close();
 
+  const readiness = async () => (await fetch(`${controller.baseUrl}/readyz`)).status;
+  const workerd = workerdOf(controller.directory);
   process.kill(workerd, "SIGKILL");
   await expect.poll(() => identityOf(workerd)).toBeNull();
   await expect.poll(readiness, { timeout: 20_000 }).toBe(200);
 
-  const pids = [
-    workerdOf(controller.directory, "workerd"),
-    workerdOf(controller.directory, "gateway"),
-  ];
+  const restarted = workerdOf(controller.directory);
   await controller.stop("SIGKILL");
-  await expect.poll(() => pids.map(identityOf)).toEqual([null, null]);
+  await expect.poll(() => identityOf(restarted)).toBeNull();
 
   rmSync(join(controller.directory, "quorate"), { recursive: true });
   // The loss can end the controller before it has reported its start.

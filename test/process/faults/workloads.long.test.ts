@@ -9,7 +9,7 @@ import { linearizableWorkload } from "./workloads/linearizable.ts";
 
 const seed = 1;
 
-// Most faults restart a Node host and two workerd processes, which takes many seconds on a busy machine.
+// Most faults restart a Node host and its workerd, which takes many seconds on a busy machine.
 vi.setConfig({ testTimeout: 30 * 60_000 });
 
 test("topics stay linearizable through 70 faults", async () => {

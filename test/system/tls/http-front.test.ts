@@ -1,12 +1,14 @@
-/** The front of the HTTP listener, with a server of Node in the place of workerd. */
+/** The front of the HTTP listener, with a function in the place of the gateway. */
 
-import { once } from "node:events";
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import { EventEmitter, once } from "node:events";
 import { get } from "node:https";
-import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import { type HttpFrontOptions, startHttpFront } from "../../../host/network/front/http-front.ts";
+import {
+  type Gateway,
+  type HttpFrontOptions,
+  startHttpFront,
+} from "../../../host/network/front/http-front.ts";
 import { Authority } from "../../harness/certificates.ts";
 import { testFolder } from "../../support/command.ts";
 import {
@@ -21,34 +23,41 @@ import {
 const FORGED = "Quorate-Client-Address: 10.0.0.1\r\n";
 const HIDDEN = `GET /hidden HTTP/1.1\r\nHost: a\r\n${FORGED}\r\n`;
 
+interface Stream {
+  readonly controller: ReadableStreamDefaultController<Uint8Array>;
+  readonly cancelled: Promise<void>;
+  abort(): void;
+}
+
 async function started(options: Partial<HttpFrontOptions> = {}) {
-  const socketPath = join(testFolder(), "http");
   const seen: { url: unknown; address: unknown; body: string }[] = [];
-  const streams: ServerResponse[] = [];
-  const addressOf = ({ headers }: IncomingMessage) => headers["quorate-client-address"];
-  const server = createServer(async (request, response) => {
-    const body = await text(request).catch(() => null);
-    if (body === null) return;
-    seen.push({ url: request.url, address: addressOf(request), body });
-    if (request.url !== "/stream") return void response.end(JSON.stringify(request.headers));
-    response.flushHeaders();
-    streams.push(response);
-  });
-  await once(server.listen(socketPath), "listening");
+  const streams: Stream[] = [];
+  /** Emits "request". The response to /held waits for "release". */
+  const server = new EventEmitter().setMaxListeners(0);
+  const gateway: Gateway = async (request, abort) => {
+    const { pathname: url } = new URL(request.url);
+    const address = request.headers.get("Quorate-Client-Address");
+    seen.push({ url, address, body: await request.text() });
+    server.emit("request");
+    if (url === "/held") await once(server, "release");
+    else if (url !== "/stream")
+      return Response.json({ url: request.url, ...Object.fromEntries(request.headers) });
+    const { promise: cancelled, resolve: cancel } = Promise.withResolvers<void>();
+    const start = (controller: Stream["controller"]) =>
+      streams.push({ controller, cancelled, abort });
+    return new Response(new ReadableStream({ start: (one) => void start(one), cancel }));
+  };
   const { writeLine } = new Events();
   const address = { listener: "HTTP", host: "127.0.0.1", port: 0 };
   const front = await startHttpFront({
     ...address,
     tls: null,
     expiries: () => [],
-    socketPath,
+    gateway,
     writeLine,
     ...options,
   });
-  onTestFinished(async () => {
-    await front.close();
-    server.close();
-  });
+  onTestFinished(() => front.close());
   /** Sends raw bytes from 127.0.0.2, and returns all that the front responds until it closes the connection. */
   const send = (request: string): Promise<string> => {
     const client = tcpClient(front.port, "127.0.0.2");
@@ -78,44 +87,26 @@ test.each([
   ],
 ])("a client cannot choose its address with %s", async (_, rest, body) => {
   const { send, seen } = await started();
-  await send(`GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n${rest}`);
+  await send(`POST / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n${rest}`);
   expect(seen).toEqual([{ url: "/", address: "127.0.0.2", body }]);
 });
 
-test.each([100, 2100])(
-  "a body is forwarded as a body if its length is header %i",
-  async (count) => {
-    const { send, seen } = await started();
-    const headers = `Host: a\r\nConnection: close\r\n${"a:\r\n".repeat(count - 3)}`;
-    const length = `Content-Length: ${HIDDEN.length}\r\n`;
-    const response = await send(`GET / HTTP/1.1\r\n${headers}${length}\r\n${HIDDEN}`);
-    expect([response.split(" ")[1], seen]).toEqual([
-      "200",
-      [{ url: "/", address: "127.0.0.2", body: HIDDEN }],
-    ]);
-  },
-);
-
-test("the requests of a client share a connection to workerd, which no other client uses", async () => {
-  const { server, send } = await started();
-  const sockets: unknown[] = [];
-  server.on("request", ({ socket }) => sockets.push(socket));
-  const request = "GET / HTTP/1.1\r\nHost: a\r\n";
-  const requests = `${request}\r\n${request}Connection: close\r\n\r\n`;
-  await send(requests);
-  await send(requests);
-  expect(sockets.map((socket) => sockets.indexOf(socket))).toEqual([0, 0, 2, 2]);
+test.each([100, 2100])("a body stays a body if its length is header %i", async (count) => {
+  const { send, seen } = await started();
+  const headers = `Host: a\r\nConnection: close\r\n${"a:\r\n".repeat(count - 3)}`;
+  const length = `Content-Length: ${HIDDEN.length}\r\n`;
+  const response = await send(`POST / HTTP/1.1\r\n${headers}${length}\r\n${HIDDEN}`);
+  expect([response.split(" ")[1], seen]).toEqual([
+    "200",
+    [{ url: "/", address: "127.0.0.2", body: HIDDEN }],
+  ]);
 });
 
-test("workerd gets a request for a WebSocket without its offer, and no CONNECT request", async () => {
+test("a request for a WebSocket is served as any other, and CONNECT is not served", async () => {
   const { send, seen } = await started();
   const offer = "Connection: Upgrade, close\r\nUpgrade: websocket";
   const response = await send(`GET / HTTP/1.1\r\nHost: a\r\n${offer}\r\n\r\n${HIDDEN}`);
-  expect(JSON.parse(response.split("\r\n\r\n")[1]!)).toEqual({
-    host: "a",
-    connection: "keep-alive",
-    "quorate-client-address": "127.0.0.2",
-  });
+  expect(response.match(/HTTP\/1.1 \d+/g)).toEqual(["HTTP/1.1 200"]);
   expect(await send(`CONNECT a:1 HTTP/1.1\r\nHost: a\r\n\r\n${HIDDEN}`)).toBe("");
   expect(seen).toEqual([{ url: "/", address: "127.0.0.2", body: "" }]);
 });
@@ -129,13 +120,13 @@ test("a request that offers HTTP/2, as those of Java do, is served with its body
   expect(seen).toEqual([{ url: "/", address: "127.0.0.2", body: "body" }]);
 });
 
-test("pipelined requests reach workerd one after the other, and too many end the connection", async () => {
+test("pipelined requests reach the gateway one after the other, and too many end the connection", async () => {
   const { port, send, seen, streams } = await started();
   const request = (path: string, more = "") => `GET ${path} HTTP/1.1\r\nHost: a\r\n${more}\r\n`;
   const responses = send(request("/stream") + request("/second", "Connection: close\r\n"));
   await expect.poll(() => streams.length).toBe(1);
   await send(request("/other", "Connection: close\r\n"));
-  streams[0]!.end();
+  streams[0]!.controller.close();
   expect((await responses).match(/HTTP\/1.1 200/g)).toHaveLength(2);
   expect(seen.map(({ url }) => url)).toEqual(["/stream", "/other", "/second"]);
   const flood = tcpClient(port);
@@ -169,10 +160,10 @@ test("an event stream arrives piece by piece, and ends at either side", async ()
   const { url, streams } = await started();
   const open = async () => (await fetch(`${url}/stream`)).body!.getReader();
   const [left, broken] = [await open(), await open()];
-  streams[0]!.write("first");
+  streams[0]!.controller.enqueue(Buffer.from("first"));
   expect(Buffer.from((await left.read()).value).toString()).toBe("first");
-  await Promise.all([once(streams[0]!, "close"), left.cancel()]);
-  streams[1]!.destroy();
+  await Promise.all([streams[0]!.cancelled, left.cancel()]);
+  streams[1]!.abort();
   await expect(broken.read()).rejects.toThrow("terminated");
 });
 
@@ -191,19 +182,28 @@ test("HTTPS serves requests, and tells the gateway when certificates expire", as
   const [response] = await once(request, "response");
   expect(JSON.parse(await text(response))).toEqual({
     host: `127.0.0.1:${port}`,
+    url: `https://127.0.0.1:${port}/metrics`,
     connection: "keep-alive",
-    "x-forwarded-proto": "https",
     "quorate-client-address": "127.0.0.1",
     "quorate-certificates": JSON.stringify(tls.expiries()),
   });
 });
 
-test("requests get 503 while workerd does not run", async () => {
-  const response = await fetch((await started({ socketPath: "/missing" })).url);
-  expect([response.status, await response.json()]).toEqual([
-    503,
-    { error_code: 50003, message: "The process of this controller is not running." },
-  ]);
+test("an address that abandons too many requests is refused until they end, and others are served", async () => {
+  const { port, server, streams, send } = await started({ limits: { total: 4 } });
+  const request = "GET / HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n";
+  for (let i = 0; i < 4; i++) {
+    const client = tcpClient(port, "127.0.0.2");
+    client.write("GET /held HTTP/1.1\r\nHost: a\r\n\r\n");
+    await once(server, "request");
+    await closed(client.end());
+  }
+  await expect.poll(() => send(request)).toBe("");
+  expect(await exchange(tcpClient(port, "127.0.0.3"), request)).toMatch(/^HTTP\/1.1 200 /);
+  server.emit("release");
+  await expect.poll(() => streams.length).toBe(4);
+  await Promise.all(streams.map(({ cancelled }) => cancelled));
+  expect(await send(request)).toMatch(/^HTTP\/1.1 200 /);
 });
 
 test("a connection without complete headers is closed without a response", async () => {
@@ -216,6 +216,7 @@ test("a connection without complete headers is closed without a response", async
 test.each([
   ["400", "GET / HTTP/1.1\r\nno header\r\n\r\n"],
   ["400", "GET / HTTP/1.1\r\n\r\n"],
+  ["400", "GET / HTTP/1.1\r\nHost: a/metrics?\r\nConnection: close\r\n\r\n"],
   ["417", "GET / HTTP/1.1\r\nHost: a\r\nExpect: a\r\nConnection: close\r\n\r\n"],
   ["431", `GET / HTTP/1.1\r\nHost: a\r\nLong: ${"a".repeat(17_000)}\r\n\r\n`],
 ])("invalid headers get the status %s", async (status, request) => {

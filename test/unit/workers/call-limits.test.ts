@@ -36,7 +36,7 @@ function limited() {
   };
   const pending: { id: number; request: ApiRequest; reply: (reply: ApiReply) => void }[] = [];
   const clock = { nowMs: 0 };
-  const limits = new CallLimits({ nowMs: () => clock.nowMs, after }, () => undefined);
+  const limits = new CallLimits({ nowMs: () => clock.nowMs, after });
   const directory = limits.around({
     ids: () => [1, 2],
     call: (id, request) => new Promise((reply) => pending.push({ id, request, reply })),

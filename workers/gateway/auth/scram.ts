@@ -1,5 +1,7 @@
 /** Salts SCRAM passwords (RFC 5802). Controllers get the salted password, never the password itself. */
 
+import { passwordHash } from "./password-hash.ts";
+
 const HASHES = { "SCRAM-SHA-256": "SHA-256", "SCRAM-SHA-512": "SHA-512" } as const;
 const HASH_BYTES = { "SCRAM-SHA-256": 32, "SCRAM-SHA-512": 64 } as const;
 const SALT_BYTES = 24;
@@ -24,11 +26,13 @@ export async function saltPassword(
   { mechanism, iterations }: { readonly mechanism: ScramMechanism; readonly iterations: number },
 ): Promise<Salted> {
   const salt = crypto.getRandomValues(new Uint8Array(SALT_BYTES));
-  const secret = new TextEncoder().encode(password);
-  const key = await crypto.subtle.importKey("raw", secret, "PBKDF2", false, ["deriveBits"]);
-  const algorithm = { name: "PBKDF2", hash: HASHES[mechanism], salt, iterations };
-  const bits = await crypto.subtle.deriveBits(algorithm, key, 8 * HASH_BYTES[mechanism]);
-  return { salt, saltedPassword: new Uint8Array(bits) };
+  const parameters = {
+    salt,
+    iterations,
+    hash: HASHES[mechanism],
+    sizeBytes: HASH_BYTES[mechanism],
+  };
+  return { salt, saltedPassword: await passwordHash.derive(password, parameters) };
 }
 
 /** The length of a salted password, in bytes. */

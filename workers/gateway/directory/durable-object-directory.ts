@@ -11,6 +11,7 @@ import type { ControllerRpc } from "../../bindings/controller-rpc.ts";
 import { controllerStub, deployedIds } from "../../bindings/controller-stub.ts";
 import type { Env } from "../../bindings/env.ts";
 import { hostOf } from "../../bindings/host.ts";
+import { realTimers, wait } from "../../bindings/timers.ts";
 import { learnVoters, type WithView } from "../../bindings/voter-view.ts";
 import { executionContext } from "../../bindings/wait-until.ts";
 import type { ControllerDirectory } from "../quorum/controller-directory.ts";
@@ -34,7 +35,7 @@ function batchedReads(stubOf: StubOf, id: number): BatchedReads {
     waitUntil: (work) => executionContext.waitUntil?.(work),
     send: async (reads) => (await stubOf(id).reads(reads)) as readonly ApiReply[],
   };
-  const log = new LogReadCoalescer({ ...options, wait: (ms) => scheduler.wait(ms) });
+  const log = new LogReadCoalescer({ ...options, wait: (ms) => wait(realTimers, ms) });
   return { metadata: new ReadBatcher(options), log };
 }
 

@@ -3,6 +3,7 @@
  * to 20 ms late, and those in the buffer are lost when the process is killed. Audit lines must therefore not pass through it.
  */
 
+import { realTimers, wait } from "../../bindings/timers.ts";
 import { executionContext } from "../../bindings/wait-until.ts";
 
 const MAX_LINES = 512;
@@ -20,7 +21,7 @@ export class BufferedLog {
   }
 
   async #flushLater(): Promise<void> {
-    await scheduler.wait(MAX_DELAY_MS);
+    await wait(realTimers, MAX_DELAY_MS);
     this.#flush();
   }
 

@@ -49,7 +49,7 @@ export interface GatewayOptions {
   readonly hasRegistry: boolean;
   /** Default: the Durable Objects of the deployment. */
   readonly directoryOf?: (env: Env) => ControllerDirectory;
-  /** Whether the process with the controller responds, if the gateway has a process of its own. */
+  /** Whether the process with the controller responds, if the gateway runs outside it. */
   readonly isRunning?: () => true | Promise<boolean>;
 }
 

@@ -17,7 +17,7 @@ export interface CertificateExpiry {
   readonly expiryMs: number;
 }
 
-/** The response of the front without a gateway, and of the gateway without the process of its controller. */
+/** The response of the gateway without the process of its controller. */
 export const NOT_RUNNING = {
   status: 503,
   headers: { "Content-Type": "application/json", "Retry-After": "1" },

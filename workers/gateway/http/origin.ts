@@ -24,7 +24,7 @@ export function hostnameOf(url: string): string {
   return rootOf(url).hostname;
 }
 
-/** Throws 400 for an invalid host. workerd builds the URL from the header, so a slash in it would replace the path. */
+/** Throws 400 for an invalid host. The URL is built from the header, so a slash in it would replace the path. */
 export function checkHost({ url, headers }: Pick<Request, "url" | "headers">): void {
   const header = headers.get("Host");
   if (header !== null && !HOST.test(header)) throw invalidHost();

@@ -10,6 +10,7 @@ import {
   MAX_RETENTION_MS,
 } from "../../../src/controller/api/idempotency.ts";
 import type { ApiRequest } from "../../../src/controller/call-table.ts";
+import { passwordHash } from "../auth/password-hash.ts";
 import { badRequest } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
 
@@ -94,18 +95,13 @@ async function withoutSecrets(
 }
 
 async function slowHash(secret: string, salt: string): Promise<string> {
-  const encoder = new TextEncoder();
-  const material = await crypto.subtle.importKey("raw", encoder.encode(secret), "PBKDF2", false, [
-    "deriveBits",
-  ]);
-  const algorithm = {
-    name: "PBKDF2",
-    hash: "SHA-256",
-    salt: encoder.encode(salt),
+  const bytes = await passwordHash.derive(secret, {
+    salt: new Uint8Array(new TextEncoder().encode(salt)),
     iterations: SECRET_ITERATIONS,
-  };
-  const bits = await crypto.subtle.deriveBits(algorithm, material, 8 * FINGERPRINT_BYTES);
-  return new Uint8Array(bits).join(".");
+    hash: "SHA-256",
+    sizeBytes: FINGERPRINT_BYTES,
+  });
+  return bytes.join(".");
 }
 
 /** Serializes a value with sorted keys, so that equal values have equal texts. */

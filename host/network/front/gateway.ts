@@ -1,0 +1,37 @@
+// The gateway of `quorate controller` and `quorate follow`: the Hono application of the Worker, run by Node in the HTTP thread.
+
+import { pbkdf2Sync } from "node:crypto";
+import { consoleFiles } from "#worker";
+import type { Env } from "../../../workers/bindings/env.ts";
+import { executionContext } from "../../../workers/bindings/wait-until.ts";
+import { passwordHash } from "../../../workers/gateway/auth/password-hash.ts";
+import { createFetchHandler } from "../../../workers/gateway/entry/serve.ts";
+import { consoleOf } from "../../../workers/gateway/entry/serve-console.ts";
+import { linkedGateway } from "../../../workers/machine/controller-link.ts";
+import { CallSocket } from "./call-socket.ts";
+import type { Gateway } from "./http-front.ts";
+
+export interface GatewaySettings {
+  readonly controllerId: number;
+  readonly isFollower: boolean;
+  /** The Unix socket of `CallEntrypoint`. While nothing listens there, requests get 503. */
+  readonly socketPath: string;
+  /** All properties of the controller, with their secrets. */
+  readonly properties: Readonly<Record<string, string>>;
+}
+
+/** Call it once in a thread of its own: it changes the state of the Worker's modules. */
+export async function openGateway(settings: GatewaySettings): Promise<Gateway> {
+  const { controllerId, isFollower, socketPath, properties } = settings;
+  const waitUntil = (): void => undefined;
+  executionContext.waitUntil = waitUntil;
+  // Web Crypto would occupy the thread pool, in which the main thread resolves the names of the other controllers.
+  passwordHash.derive = async (password, { salt, iterations, hash, sizeBytes }) =>
+    new Uint8Array(pbkdf2Sync(password, salt, iterations, sizeBytes, hash));
+  const options = linkedGateway(controllerId, new CallSocket(socketPath));
+  const serve = createFetchHandler(consoleOf(await consoleFiles()), options);
+  const variables = { GATEWAY_OF: isFollower ? "follower" : "controller" };
+  const env = { ...variables, CONTROLLER_PROPERTIES: properties } as unknown as Env;
+  return (request, abort) =>
+    serve(request, env, { waitUntil, abort } as unknown as ExecutionContext);
+}

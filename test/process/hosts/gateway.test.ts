@@ -1,0 +1,28 @@
+/** The gateway of a machine, without the process of its controller. */
+
+import { expect, onTestFinished, test } from "vitest";
+import { CallSocket } from "../../../host/network/front/call-socket.ts";
+import { startHttpFront } from "../../../host/network/front/http-front.ts";
+import type { Env } from "../../../workers/bindings/env.ts";
+import { createFetchHandler } from "../../../workers/gateway/entry/serve.ts";
+import { linkedGateway } from "../../../workers/machine/controller-link.ts";
+
+test("requests get 503 while workerd does not run", async () => {
+  const serve = createFetchHandler(() => null, linkedGateway(1, new CallSocket("/missing")));
+  const env = { GATEWAY_OF: "controller" } as unknown as Env;
+  const front = await startHttpFront({
+    listener: "HTTP",
+    host: "127.0.0.1",
+    port: 0,
+    tls: null,
+    expiries: () => [],
+    gateway: (request) => serve(request, env, {} as ExecutionContext),
+    writeLine: () => undefined,
+  });
+  onTestFinished(() => front.close());
+  const response = await fetch(`http://127.0.0.1:${front.port}/livez`);
+  expect([response.status, await response.json()]).toEqual([
+    503,
+    { error_code: 50003, message: "The process of this controller is not running." },
+  ]);
+});
