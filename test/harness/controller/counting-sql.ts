@@ -3,10 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import type { Row, SqlValue } from "../../../src/base/sql.ts";
+import { unpackVersions } from "../../../src/state/table/linked-version.ts";
 
 export class CountingSql extends NodeSql {
   statements = 0;
   rowsRead = 0;
+  /** The rows of the state table, which a statement returns as one value. Null until a caller starts the count. */
+  versionsRead: number | null = null;
 
   /** An independent copy. It is a file without flushes, because SQLite limits a named database in memory to 1 GiB. */
   copy(): CountingSql {
@@ -31,6 +34,9 @@ export class CountingSql extends NodeSql {
     const rows = super.all(statement, ...params);
     this.statements += 1;
     this.rowsRead += rows.length;
+    const packed = rows[0]?.packed;
+    if (this.versionsRead !== null && packed instanceof Uint8Array)
+      this.versionsRead += unpackVersions(packed, (_, bytes) => bytes).length;
     return rows;
   }
 }
