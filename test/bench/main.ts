@@ -3,7 +3,7 @@
 import { setup as prepareCommand } from "../harness/prepare-command.ts";
 
 /** Each is a folder with a main.ts that reads its options from the command line. */
-const BENCHMARKS = ["http", "cost", "clusters", "operations", "rows", "watch", "document"];
+const BENCHMARKS = ["http", "etcd", "cost", "clusters", "operations", "rows", "watch", "document"];
 
 // The modules of the benchmarks read the path of the command when they load.
 await prepareCommand();

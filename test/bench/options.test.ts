@@ -29,7 +29,7 @@ test("--clients and --against select what is measured", () => {
 });
 
 test("an unknown case is refused", () => {
-  expect(() => casesOf("P14")).toThrow("There is no case P14: there are P1 to P13");
+  expect(() => casesOf("P15")).toThrow("There is no case P15: there are P1 to P14");
 });
 
 test.each(["0", "-1", "1.5", "many", ""])("%j rounds are refused", (rounds) => {

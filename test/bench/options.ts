@@ -6,7 +6,7 @@ import type { Case } from "./case/case.ts";
 import { EVERY_CASE } from "./case/every-case.ts";
 import { FULL, type Plan, SMOKE } from "./plan.ts";
 
-export const USAGE = `npm run bench -- [P1 ... P13] [options]
+export const USAGE = `npm run bench -- [P1 ... P14] [options]
 
   --smoke           a short run of every case, to check that it works
   --rounds <n>      number of rounds (3)
@@ -14,12 +14,13 @@ export const USAGE = `npm run bench -- [P1 ... P13] [options]
   --sizes <n,...>   partitions at which the growing cluster is measured (1000,10000,100000,1000000)
   --topics <n,...>  topics of the clusters of P10 (30000,60000,100000)
   --only <part>     of P10 only the "leader-changes" and waits of heartbeats, or the "comparison" with Apache
+  --partitions <n>  partitions of the cluster of P14 (2000000)
   --faults <f,...>  of P13 only these faults, such as crash,controllerAndBroker,lostLinks
   --json <file>     path of the JSON file (test/bench/results/<time>.json)
   --against <a,...> the systems to compare with (apache,apache-without-linger,etcd)
   --ours            only Quorate
 
-P9 uses the results of P3 and P5, so include these. P11 to P13 run only if they are named. P11 and P12 need root for their network.`;
+P9 uses the results of P3 and P5, so include these. P11 to P14 run only if they are named. P11 and P12 need root for their network.`;
 
 const OTHER_SYSTEMS = ["apache", "apache-without-linger", "etcd"];
 
@@ -44,6 +45,7 @@ export function readOptions(args: readonly string[]): Options {
       against: { type: "string" },
       sizes: { type: "string" },
       topics: { type: "string" },
+      partitions: { type: "string" },
       only: { type: "string" },
       faults: { type: "string" },
       json: { type: "string" },
@@ -59,6 +61,9 @@ export function readOptions(args: readonly string[]): Options {
       clients: values.clients?.split(",").map((text) => count("--clients", text)) ?? base.clients,
       sizes: values.sizes === undefined ? base.sizes : sizesOf(values.sizes, base),
       ...(values.topics === undefined ? {} : clustersOf(values.topics, base)),
+      ...(values.partitions !== undefined && {
+        largest: { ...base.largest, partitions: count("--partitions", values.partitions) },
+      }),
       ...withoutOtherParts(values.only),
       ...(values.faults === undefined ? {} : { faults: faultsOf(values.faults) }),
     },

@@ -25,6 +25,8 @@ export interface Plan {
   readonly failures: readonly FailuresPlan[];
   /** The states in which the leader changes of three processes are counted, and their number of topics. */
   readonly stability: { readonly states: readonly string[]; readonly topics: number };
+  /** The cluster of P14. */
+  readonly largest: { readonly partitions: number; readonly brokers: number };
   /** Restricts P13 to these faults, and to Apache's default session. */
   readonly faults?: readonly string[];
   readonly smoke: boolean;
@@ -49,6 +51,7 @@ export const FULL: Plan = {
     { topics: 100_000, loadMs: 20_000, timeoutMs: 60_000 },
   ],
   stability: { states: STATE_NAMES, topics: 100_000 },
+  largest: { partitions: 2_000_000, brokers: 100 },
   smoke: false,
 };
 
@@ -68,6 +71,7 @@ export const SMOKE: Plan = {
   apacheHeapMb: 512,
   failures: [{ topics: 30, loadMs: 1000, timeoutMs: 30_000 }],
   stability: { states: ["one of three brokers stops"], topics: 30 },
+  largest: { partitions: 2000, brokers: 6 },
   smoke: true,
 };
 

@@ -1,15 +1,12 @@
 /** The benchmark still runs: a short version of every case produces numbers for both sides. */
 
-import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import type { Run } from "./json.ts";
 import { readOptions } from "./options.ts";
-
-const MAIN = new URL("./main.ts", import.meta.url).pathname;
+import { bench, expectNumbers } from "./small-forms.ts";
 
 test("a short run of the default benchmark cases writes a table and a JSON file", async ({
   signal,
@@ -17,8 +14,7 @@ test("a short run of the default benchmark cases writes a table and a JSON file"
   const folder = mkdtempSync(join(tmpdir(), "quorate-bench-smoke-"));
   const jsonPath = join(folder, "run.json");
   try {
-    const args = ["--disable-warning=ExperimentalWarning", MAIN, "--smoke", "--json", jsonPath];
-    const { stdout } = await promisify(execFile)(process.execPath, args, { signal });
+    const stdout = await bench(`--smoke --json ${jsonPath}`, signal);
     const run = JSON.parse(readFileSync(jsonPath, "utf8")) as Run;
     const { cases } = readOptions([]);
     for (const { id } of cases) {
@@ -44,3 +40,9 @@ test("a short run of the default benchmark cases writes a table and a JSON file"
     rmSync(folder, { recursive: true, force: true });
   }
 });
+
+test.for(["P13 --ours --smoke", "P14 --smoke"])(
+  "npm run bench -- %s has a number in each row",
+  { timeout: 1_800_000 },
+  (args, { signal }) => expectNumbers(args, signal),
+);

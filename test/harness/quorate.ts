@@ -15,7 +15,7 @@ import {
   signalAll,
   workerdProcessesIn,
 } from "./controller-process.ts";
-import { formatControllers } from "./controllers.ts";
+import { formatControllers, type HostedController } from "./controllers.ts";
 import { waitUntil } from "./kafka/deadline.ts";
 
 export interface QuorateOptions {
@@ -24,6 +24,8 @@ export interface QuorateOptions {
   readonly features?: Readonly<Record<string, number>>;
   /** Properties of every controller, as in server.properties. */
   readonly properties?: Readonly<Record<string, string>>;
+  /** The voters of a static quorum connect through a second listener, as `User:voter`. Only for `start`. */
+  readonly votersLogIn?: boolean;
   /** Inspector ports of the controller processes. */
   readonly inspectorPorts?: readonly number[];
   /** Called with every line that a process prints. */
@@ -54,6 +56,21 @@ async function untilRegistered(client: QuorateClient, count: number): Promise<vo
   }
 }
 
+function voterListener({ id, port }: HostedController, ports: readonly number[]) {
+  const login = "org.apache.kafka.common.security.plain.PlainLoginModule required";
+  const listeners = `VOTERS://${LOOPBACK}:${ports[id - 1]},CONTROLLER://${LOOPBACK}:${port}`;
+  return {
+    "controller.quorum.voters": IDS.map((one, at) => `${one}@${LOOPBACK}:${ports[at]}`).join(),
+    "controller.listener.names": "VOTERS,CONTROLLER",
+    listeners,
+    "advertised.listeners": listeners,
+    "listener.security.protocol.map": "VOTERS:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT",
+    "sasl.mechanism.controller.protocol": "PLAIN",
+    "listener.name.voters.sasl.enabled.mechanisms": "PLAIN",
+    "listener.name.voters.plain.sasl.jaas.config": `${login} username="voter" password="secret" user_voter="secret";`,
+  };
+}
+
 export class Quorate {
   readonly clusterId: string;
   readonly dataPath: string;
@@ -70,10 +87,15 @@ export class Quorate {
   static async start(options: QuorateOptions = {}): Promise<Quorate> {
     const { release, features = {} } = options;
     const dataPath = mkdtempSync(join(tmpdir(), "quorate-test-"));
+    const voterPorts = options.votersLogIn ? await freePorts(IDS.length) : null;
     const formatted = await formatControllers({
       folder: dataPath,
       ids: IDS,
-      properties: { "quorate.http.authentication.required": "false", ...options.properties },
+      isStatic: voterPorts !== null,
+      properties: (controller) => ({
+        ...(voterPorts && voterListener(controller, voterPorts)),
+        ...options.properties,
+      }),
       format: {
         ...(release !== undefined && { releaseVersion: release }),
         feature: Object.entries(features).map(([name, level]) => `${name}=${level}`),

@@ -38,7 +38,7 @@ export type Goal =
   | { readonly kind: "limit"; readonly atMost: number };
 
 export interface Case {
-  /** "P1" to "P13". */
+  /** "P1" to "P14". */
   readonly id: string;
   readonly title: string;
   /** Such a case runs only if the command line names it. */

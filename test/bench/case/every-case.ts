@@ -14,6 +14,7 @@ import { largeClusters } from "./p10-large-clusters.ts";
 import { withNetwork } from "./p11-network.ts";
 import { idleElections } from "./p12-idle-elections.ts";
 import { applications } from "./p13-applications.ts";
+import { mostPartitions } from "./p14-most-partitions.ts";
 
 export const EVERY_CASE: readonly Case[] = [
   unavailability,
@@ -29,4 +30,5 @@ export const EVERY_CASE: readonly Case[] = [
   withNetwork,
   idleElections,
   applications,
+  mostPartitions,
 ];

@@ -40,7 +40,7 @@ export const unavailability: Case = {
 };
 
 /** Kills the active controller, measures the time until the next write, and starts the controller again. */
-async function msAfterKill(cluster: Cluster): Promise<number> {
+export async function msAfterKill(cluster: Cluster): Promise<number> {
   const { side } = cluster;
   const active = await activeMember(side);
   const others = side.members.filter(({ id }) => id !== active.id);

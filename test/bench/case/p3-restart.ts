@@ -50,7 +50,7 @@ export const restart: Case = {
 };
 
 /** Kills all controllers, and measures the time from their start until the first write. */
-async function msAfterRestart(cluster: Cluster): Promise<number> {
+export async function msAfterRestart(cluster: Cluster): Promise<number> {
   const { side } = cluster;
   await Promise.all(side.members.map((member) => member.kill()));
   const startMs = performance.now();

@@ -4,6 +4,8 @@ export interface HttpJob {
   readonly port: number;
   /** Requested in turn. */
   readonly paths: readonly string[];
+  /** One for each path. Without them the method is GET, otherwise POST. */
+  readonly bodies?: readonly string[];
   /** Each connection stays open and sends its next request after the response to the last one. */
   readonly connections: number;
   readonly warmUpMs: number;

@@ -27,13 +27,16 @@ interface Run {
 }
 
 async function run(job: HttpJob): Promise<HttpLoadResult> {
-  const { port, paths, connections, warmUpMs, durationMs } = job;
+  const { port, paths, bodies, connections, warmUpMs, durationMs } = job;
   const sockets = await Promise.all(Array.from({ length: connections }, () => open(port)));
   const startMs = performance.now() + warmUpMs;
   const state: Run = {
-    requests: paths.map((path) =>
-      Buffer.from(`GET ${path} HTTP/1.1\r\nHost: 127.0.0.1:${port}\r\n\r\n`),
-    ),
+    requests: paths.map((path, index) => {
+      const head = `${path} HTTP/1.1\r\nHost: 127.0.0.1:${port}`;
+      const body = bodies?.[index];
+      if (body === undefined) return Buffer.from(`GET ${head}${HEAD_END}`);
+      return Buffer.from(`POST ${head}\r\nContent-Length: ${body.length}${HEAD_END}${body}`);
+    }),
     sent: 0,
     startMs,
     endMs: startMs + durationMs,

@@ -15,10 +15,14 @@ export const MOST_PRINCIPALS = 50_000;
 export const SMALL_CHANGES = 100;
 const ACLS_OF_EACH = 5000;
 
-/** Voters on a plaintext listener are anonymous, and only super users can elect a leader before the ACLs are known. */
-export const AUTHORIZER_PROPERTIES = {
-  "authorizer.class.name": STANDARD_AUTHORIZER,
-  "super.users": "User:ANONYMOUS",
+/** Only the voters are super users, so the heartbeats of the anonymous brokers need an authorization. */
+export const WITH_AUTHORIZER = {
+  votersLogIn: true,
+  properties: {
+    "authorizer.class.name": STANDARD_AUTHORIZER,
+    "super.users": "User:voter",
+    "allow.everyone.if.no.acl.found": "true",
+  },
 };
 
 export const ALL_ACLS: RequestInit<"describeAcls"> = {
@@ -55,6 +59,7 @@ const READ_TOPIC = {
   operation: 3,
   permissionType: 3,
 };
+const ALL_OPERATIONS = 2;
 const ON_CLUSTER = { ...READ_TOPIC, resourceType: 4, resourceName: "kafka-cluster" };
 
 function* inRequests(
@@ -90,6 +95,8 @@ export function clusterAcl(index: number): AclCreation {
 }
 
 /** Requests that add an ACL on the cluster for as many principals as there are topics, 50,000 at most. */
-export function clusterAclCreations(topics: number): Iterable<RequestInit<"createAcls">> {
-  return inRequests(Math.min(topics, MOST_PRINCIPALS), clusterAcl);
+export function* clusterAclCreations(topics: number): Iterable<RequestInit<"createAcls">> {
+  // The first ACL on the cluster ends the default permission.
+  yield { creations: [{ ...ON_CLUSTER, principal: "User:ANONYMOUS", operation: ALL_OPERATIONS }] };
+  yield* inRequests(Math.min(topics, MOST_PRINCIPALS), clusterAcl);
 }

@@ -7,7 +7,7 @@ import { accept, type LargeQuorum, type QuorumState } from "./large-quorum.ts";
 import {
   ACL_DELETION,
   ALL_ACLS,
-  AUTHORIZER_PROPERTIES,
+  WITH_AUTHORIZER,
   aclCreations,
   CLIENTS,
   clusterAcl,
@@ -52,7 +52,7 @@ export const REQUEST_STATES: Readonly<Record<string, QuorumState>> = {
   },
   "20 DescribeAcls in one segment, with up to 20,000 ACLs": {
     isEmpty: true,
-    properties: AUTHORIZER_PROPERTIES,
+    ...WITH_AUTHORIZER,
     prepare: (quorum) => createAcls(quorum, aclCreations(quorum.topics, DESCRIBED_ACLS)),
     async happens({ cluster }) {
       const client = await cluster.connect();
@@ -62,14 +62,14 @@ export const REQUEST_STATES: Readonly<Record<string, QuorumState>> = {
   },
   "DeleteAcls with 1,000 filters, with up to 100,000 ACLs": {
     isEmpty: true,
-    properties: AUTHORIZER_PROPERTIES,
+    ...WITH_AUTHORIZER,
     prepare: (quorum) => createAcls(quorum, aclCreations(quorum.topics, SEARCHED_ACLS)),
     happens: async (quorum) =>
       accept((await quorum.call("deleteAcls", ACL_DELETION)).filterResults),
   },
   "topics and ACLs are created while the cluster has ACLs of up to 50,000 principals": {
     isEmpty: true,
-    properties: AUTHORIZER_PROPERTIES,
+    ...WITH_AUTHORIZER,
     prepare: (quorum) => createAcls(quorum, clusterAclCreations(quorum.topics)),
     async happens(quorum) {
       for (const [i, body] of topicCreations(SMALL_CHANGES, 1).entries()) {

@@ -12,7 +12,7 @@ export const RELEASE = "4.3";
 
 export type QuorateSideOptions = Pick<
   QuorateOptions,
-  "release" | "properties" | "inspectorPorts" | "onLine"
+  "release" | "properties" | "inspectorPorts" | "onLine" | "votersLogIn"
 >;
 
 export type QuorateSide = KafkaSide & Pick<Quorate, "client">;

@@ -1,0 +1,107 @@
+/** P14: the failures of brokers and controllers in a cluster of the largest size that is published for KRaft. */
+
+import type { Cluster } from "../../harness/side/cluster.ts";
+import { describeQuorum } from "../../harness/side/kafka-side.ts";
+import { PartitionImage } from "../../harness/side/partition-image.ts";
+import { waitMs } from "../../harness/wait.ts";
+import { msUntilInSync, msUntilReleased } from "../failures/stopped-broker.ts";
+import { untilLevel } from "../level.ts";
+import { type Plan, sizeName } from "../plan.ts";
+import { treeRssMb } from "../processes.ts";
+import type { Case } from "./case.ts";
+import { msAfterKill } from "./p1-unavailability.ts";
+import { msAfterRestart } from "./p3-restart.ts";
+
+const FIRST_BROKER_ID = 101;
+const [STOPPED, CRASHED] = [FIRST_BROKER_ID, FIRST_BROKER_ID + 1];
+const PARTITIONS_PER_TOPIC = 1000;
+/** The image reads the log after each part, before a snapshot replaces it. */
+const PARTITIONS_PER_PART = 50_000;
+const TIMEOUT_MS = 300_000;
+
+type Stage = (cluster: Cluster, image: PartitionImage) => Promise<number>;
+
+const STAGES: Readonly<Record<string, Stage>> = {
+  "a broker stops, ms until it is released": (cluster) =>
+    msUntilReleased(cluster, STOPPED, TIMEOUT_MS),
+  "it returns, ms until it is in all ISRs again": (cluster, image) =>
+    msAfterReturn(cluster, image, STOPPED),
+  "a broker crashes, ms until it is in no ISR, including its session of 9 s": msAfterCrash,
+  "the crashed broker returns, ms until it is in all ISRs again": (cluster, image) =>
+    msAfterReturn(cluster, image, CRASHED),
+  "RSS of the active controller in MB": async (cluster) =>
+    treeRssMb((await cluster.active()).pid ?? 0),
+  "kill -9 of the active controller, ms until the next write": msAfterKill,
+  "restart of all controllers, ms until the first write": msAfterRestart,
+};
+
+const metricOf = (stage: string, { largest }: Plan): string =>
+  `${sizeName(largest.partitions)} on ${largest.brokers} brokers: ${stage}`;
+
+export const mostPartitions: Case = {
+  id: "P14",
+  title: "failures with two million partitions",
+  isOnRequest: true,
+  rows: (plan) =>
+    Object.keys(STAGES).map((stage) => ({
+      metric: metricOf(stage, plan),
+      against: "apache",
+      better: "less",
+      goal: { kind: "times", atLeast: 1 },
+    })),
+  apart: (withCluster, { samples, recorder, plan, round }) =>
+    withCluster(async (cluster) => {
+      const side = cluster.side.name;
+      const image = await fill(cluster, plan.largest);
+      for (const [stage, measure] of Object.entries(STAGES)) {
+        await untilLevel(cluster.side);
+        const value = await measure(cluster, image);
+        samples.add({ case: "P14", metric: metricOf(stage, plan), side, round, value, unit: "" });
+        recorder.progress(`${side}, ${stage}: ${Math.round(value)}`);
+      }
+    }),
+};
+
+async function fill(
+  cluster: Cluster,
+  { partitions, brokers }: Plan["largest"],
+): Promise<PartitionImage> {
+  for (let index = cluster.brokerIds.length; index < brokers; index++)
+    await cluster.addBroker(FIRST_BROKER_ID + index);
+  const image = new PartitionImage(cluster.side);
+  while (cluster.partitions < partitions) {
+    await image.catchUp();
+    const next = Math.min(partitions, cluster.partitions + PARTITIONS_PER_PART);
+    await cluster.fill(next, PARTITIONS_PER_TOPIC);
+  }
+  await image.catchUp();
+  return image;
+}
+
+async function msAfterReturn(cluster: Cluster, image: PartitionImage, id: number): Promise<number> {
+  await cluster.addBroker(id);
+  return await msUntilInSync(cluster, image, id, { timeoutMs: TIMEOUT_MS });
+}
+
+/** Watches the high watermark, because a pass over the image takes longer than the differences between the sides. */
+async function msAfterCrash(cluster: Cluster, image: PartitionImage): Promise<number> {
+  await image.catchUp();
+  let changes = 0;
+  for (const { partition } of image.partitions()) if (partition.isr.includes(CRASHED)) changes += 1;
+  const client = await cluster.connect();
+  try {
+    const highWatermark = async () => Number((await describeQuorum(client))?.highWatermark);
+    const endOffset = (await highWatermark()) + changes;
+    const broker = cluster.broker(CRASHED);
+    await broker.stop();
+    await broker.sendHeartbeat();
+    const startMs = performance.now();
+    while ((await highWatermark()) < endOffset) {
+      if (performance.now() - startMs > TIMEOUT_MS) throw new Error("The broker is not fenced");
+      await waitMs(10);
+    }
+    return performance.now() - startMs;
+  } finally {
+    client.close();
+  }
+}

@@ -1,0 +1,104 @@
+/**
+ * `npm run bench -- etcd`: the HTTP API against that of etcd, each with three members and at its leader. It measures linearizable
+ * reads, and the time from the request for a change until the last watcher has it.
+ */
+
+import { once } from "node:events";
+import { type IncomingMessage, request } from "node:http";
+import { parseArgs } from "node:util";
+import { median } from "../../harness/sample.ts";
+import { waitMs } from "../../harness/wait.ts";
+import { HttpLoad } from "../http/load.ts";
+import { startServers } from "../http/quorate-servers.ts";
+import { startEtcd } from "../side/etcd-side.ts";
+import { type Call, etcdTarget, quorateTarget, send, type Target } from "./targets.ts";
+
+const { values } = parseArgs({
+  options: {
+    rounds: { type: "string", default: "3" },
+    "round-ms": { type: "string", default: "3000" },
+    changes: { type: "string", default: "15" },
+    watchers: { type: "string", multiple: true, default: ["1", "100", "1000"] },
+  },
+});
+
+const ROUND_MS = Number(values["round-ms"]);
+/** The watchers have time to ask for the next change. */
+const CHANGE_INTERVAL_MS = 300;
+/** Longer than the text that stands for a change. */
+const TAIL_CHARACTERS = 64;
+
+const load = new HttpLoad();
+/** Nine digits, so that its text in base64 has no padding. */
+let lastValue = 700_000_000;
+
+async function readsPerSecond({ port, reads }: Target, connections: number): Promise<number> {
+  const job = { port, ...reads, connections, warmUpMs: ROUND_MS, durationMs: ROUND_MS };
+  return (await load.run(job)).requestsPerSecond;
+}
+
+async function openWatch(port: number, { method, path, body }: Call): Promise<IncomingMessage> {
+  const sent = request({ host: "127.0.0.1", port, method, path, agent: false }).end(body);
+  const [response] = (await once(sent, "response")) as [IncomingMessage];
+  if (response.statusCode !== 200) throw new Error(`Cannot watch: ${response.statusCode}`);
+  await once(response.setEncoding("latin1"), "data");
+  return response;
+}
+
+function untilContains(watch: IncomingMessage, text: string): Promise<void> {
+  return new Promise((resolve, reject) => {
+    let tail = "";
+    const onData = (chunk: string): void => {
+      tail = tail.slice(-TAIL_CHARACTERS) + chunk;
+      if (!tail.includes(text)) return;
+      watch.off("data", onData).off("close", onClose);
+      resolve();
+    };
+    const onClose = (): void => reject(new Error("A watch has ended"));
+    watch.on("data", onData).once("close", onClose);
+  });
+}
+
+async function watchDelayMs(target: Target, count: number): Promise<number> {
+  const watches: IncomingMessage[] = [];
+  try {
+    while (watches.length < count) watches.push(await openWatch(target.port, target.watch));
+    const delaysMs: number[] = [];
+    while (delaysMs.length < Number(values.changes)) {
+      await waitMs(CHANGE_INTERVAL_MS);
+      const { text, ...change } = target.change(String(++lastValue));
+      const received = watches.map((watch) => untilContains(watch, text));
+      const startMs = performance.now();
+      const endMs = Promise.all(received).then(() => performance.now());
+      await send(target.port, change);
+      delaysMs.push((await endMs) - startMs);
+    }
+    return median(delaysMs);
+  } finally {
+    for (const watch of watches) watch.destroy();
+  }
+}
+
+const rows: (readonly [string, (target: Target) => Promise<number>])[] = [
+  ["reads/s, 1 connection", (target) => readsPerSecond(target, 1)],
+  ["reads/s, 32 connections", (target) => readsPerSecond(target, 32)],
+  ...values.watchers.map(
+    (count) => [`ms until ${count} watching`, (one: Target) => watchDelayMs(one, Number(count))] as const,
+  ),
+];
+
+const servers = await startServers("processes");
+const etcd = await startEtcd();
+try {
+  const ours = await quorateTarget(servers);
+  const targets = [ours, await etcdTarget(await etcd.leaderPort(), ours)];
+  console.log("| median of the rounds | Quorate | etcd |\n|---|---|---|");
+  for (const [name, measure] of rows) {
+    const results = targets.map((): number[] => []);
+    for (let round = 0; round < Number(values.rounds); round++)
+      for (const [index, target] of targets.entries()) results[index]?.push(await measure(target));
+    console.log(`| ${name} | ${results.map((all) => median(all).toFixed(1)).join(" | ")} |`);
+  }
+} finally {
+  await Promise.all([load.close(), servers.close(), etcd.close()]);
+}
