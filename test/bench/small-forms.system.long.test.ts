@@ -5,23 +5,29 @@ import { bench, expectNumbers } from "./small-forms.ts";
 
 const TIMEOUT_MS = 1_800_000;
 
-test.for([
-  "P10 --ours --only leader-changes --topics 30 --rounds 1",
-  "P12 --ours --smoke",
-])("npm run bench -- %s has a number in each row", { timeout: TIMEOUT_MS }, (args, { signal }) =>
-  expectNumbers(args, signal),
+test.for(["P10 --ours --only leader-changes --topics 30 --rounds 1", "P12 --ours --smoke"])(
+  "npm run bench -- %s has a number in each row",
+  { timeout: TIMEOUT_MS },
+  (args, { signal }) => expectNumbers(args, signal),
 );
 
 test.for([
   // Its small form leaves out one round trip.
   ["P11 --ours --smoke", "| P11 |"],
-  ["http --layout processes --read topic --connections 1 --rounds 1 --round-ms 200", "| processes | topic, committed |"],
+  [
+    "http --layout processes --read topic --connections 1 --rounds 1 --round-ms 200",
+    "| processes | topic, committed |",
+  ],
   ["cost 3-brokers --seconds 2 --controllers 1", "| 3-brokers |"],
   ["clusters --clusters 2 --controllers 1 --idle-seconds 1", "parked"],
   ["operations --brokers 6 --partitions 200 --seconds 2", "heartbeat"],
   ["rows --partitions 200 --brokers 3", "| 3 | 100 | shuts down |"],
   ["watch --brokers 3 --topics 1", "failures: none"],
   ["etcd --rounds 1 --round-ms 200 --changes 1 --watchers 2", "| ms until 2 watching |"],
-])("npm run bench -- %s prints its results", { timeout: TIMEOUT_MS }, async ([args = "", line], context) => {
-  context.expect(await bench(args, context.signal)).toContain(line);
-});
+])(
+  "npm run bench -- %s prints its results",
+  { timeout: TIMEOUT_MS },
+  async ([args = "", line], context) => {
+    context.expect(await bench(args, context.signal)).toContain(line);
+  },
+);

@@ -83,7 +83,8 @@ const rows: (readonly [string, (target: Target) => Promise<number>])[] = [
   ["reads/s, 1 connection", (target) => readsPerSecond(target, 1)],
   ["reads/s, 32 connections", (target) => readsPerSecond(target, 32)],
   ...values.watchers.map(
-    (count) => [`ms until ${count} watching`, (one: Target) => watchDelayMs(one, Number(count))] as const,
+    (count) =>
+      [`ms until ${count} watching`, (one: Target) => watchDelayMs(one, Number(count))] as const,
   ),
 ];
 

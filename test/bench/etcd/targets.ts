@@ -40,8 +40,13 @@ export async function quorateTarget(servers: Servers): Promise<Target> {
 
 /** Stores the responses of Quorate as values, under their paths. A range request is linearizable by default. */
 export async function etcdTarget(port: number, ours: Target): Promise<Target> {
-  const post = (path: string, body: object) => ({ method: "POST", path, body: JSON.stringify(body) });
-  const put = (key: string, value: string) => post("/v3/kv/put", { key: btoa(key), value: btoa(value) });
+  const post = (path: string, body: object) => ({
+    method: "POST",
+    path,
+    body: JSON.stringify(body),
+  });
+  const put = (key: string, value: string) =>
+    post("/v3/kv/put", { key: btoa(key), value: btoa(value) });
   const { paths } = ours.reads;
   for (const path of paths)
     await send(port, put(path, await send(ours.port, { method: "GET", path })));

@@ -7,7 +7,6 @@ import { accept, type LargeQuorum, type QuorumState } from "./large-quorum.ts";
 import {
   ACL_DELETION,
   ALL_ACLS,
-  WITH_AUTHORIZER,
   aclCreations,
   CLIENTS,
   clusterAcl,
@@ -20,6 +19,7 @@ import {
   SMALL_CHANGES,
   TOPICS_OF_EACH_CLIENT,
   topicCreations,
+  WITH_AUTHORIZER,
 } from "./large-requests.ts";
 
 async function createTopics(quorum: LargeQuorum, clients: number, limit: number): Promise<void> {

@@ -4,8 +4,8 @@ import * as v from "valibot";
 import { duplicateJsonKey, parseClientJson } from "../../../src/base/client-json.ts";
 import { SeededSet } from "../../../src/base/seeded-keys.ts";
 import { isUuid, uuidFromBytes } from "../../../src/base/uuid.ts";
-import { SIZE } from "../../../src/limits/limits.ts";
 import { MAX_TEXT_BYTES } from "../../../src/limits/call-input.ts";
+import { SIZE } from "../../../src/limits/limits.ts";
 import { badRequest, HttpError } from "../http/kafka-error.ts";
 
 const INT32_MAX = 2 ** 31 - 1;
