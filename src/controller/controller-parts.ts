@@ -147,12 +147,11 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   };
   watchProperties(parts);
   serveIdentity(parts);
-  const storageWatch = new StorageWatch(parts, options.damage, nowMs);
   const monitor = () => leadership.active?.brokers;
   return {
     ...parts,
+    storageWatch: new StorageWatch(parts, options.damage, nowMs),
     reads: new ApiReads(parts),
-    storageWatch,
     recordWatch: new RecordWatch(parts),
     brokerWatch: new BrokerWatch({ guard, replica, faults, monitor }),
     configWatch: new ConfigWatch(parts),
