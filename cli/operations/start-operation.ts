@@ -133,7 +133,11 @@ export async function startOperation(
   report(
     `Started the ${operationTitle(operation)}. Rate: ${rateText(operation.rate_bytes_per_second)}.`,
   );
-  report("It continues without this command. See `quorate reassignment list`.");
+  report(
+    operation.state === "paused"
+      ? "It is paused. Continue with `quorate reassignment resume`."
+      : "It continues without this command. See `quorate reassignment list`.",
+  );
   return options.wait
     ? waitForOperation(client, operation, options)
     : { value: operation, lines: [] };

@@ -30,7 +30,7 @@ export function checkDisks(
   moves: readonly Move[],
   { maxDiskPercent, rate }: DiskLimits,
 ): DiskCheck {
-  const copies = copiesOf(sizes.logDirs, moves);
+  const copies = copiesOf(sizes.logDirs, moves, false, sizes.backlog);
   const brokers = [...sizes.logDirs]
     .sort(([a], [b]) => a - b)
     .map(([id, directories]) => brokerUse(id, directories, sizes, copies));

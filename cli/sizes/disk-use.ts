@@ -52,8 +52,17 @@ export function joined(a = NO_ARRIVALS, b = NO_ARRIVALS): Arrivals {
   return { count: a.count + b.count, bytes: a.bytes + b.bytes, largestBytes };
 }
 
-/** With `areStarted`, the bytes that a new replica has already are not counted. */
-export function copiesOf(logDirs: LogDirs, moves: readonly Move[], areStarted = false): Copies {
+/**
+ * With `areStarted`, the bytes that a new replica has already are not counted. `earlier` are the copies in progress: a plan counts
+ * them as finished, but only the replicas that they replace may have the full size.
+ */
+export function copiesOf(
+  logDirs: LogDirs,
+  moves: readonly Move[],
+  areStarted = false,
+  earlier?: Copies,
+): Copies {
+  const replaced = [...(earlier?.departures ?? [])];
   const sentBytes = new Map<number, number>();
   const arrivals = new Map<number, Arrivals>();
   const departures = new Map<number, Set<string>>();
@@ -61,7 +70,8 @@ export function copiesOf(logDirs: LogDirs, moves: readonly Move[], areStarted = 
   for (const move of moves) {
     const { from_replicas: from, to_replicas: to } = move;
     const name = partitionName(move);
-    const size = partitionBytes(logDirs, from, name);
+    const formerIds = replaced.filter(([, names]) => names.has(name)).map(([id]) => id);
+    const size = partitionBytes(logDirs, [...from, ...formerIds], name);
     const added = to.filter((id) => !from.includes(id));
     const [sender = -1] = from;
     if (size === undefined && added.length > 0) unknown.push(move);

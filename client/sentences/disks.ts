@@ -20,6 +20,9 @@ const REMEDIES: Readonly<Record<Problem, string>> = {
   emptied: "An emptied replica is copied again from the leader of its partition.",
 };
 
+const REPLACE =
+  " To replace such replicas on other brokers instead, use `quorate reassignment repair`.";
+
 /** "active", or "active, with a failed disk". */
 export function brokerStateWithDisks(broker: KafkaBroker): string {
   return `${brokerState(broker)}${broker.failed_log_dirs ? ", with a failed disk" : ""}`;
@@ -45,7 +48,8 @@ export function brokerDiskSentences(
     const names = problem === "failed" && failed ? ` (${failed.join(", ")})` : "";
     const replicas = `${counted(count, "replica")} ${DISK_PROBLEM_TEXTS[problem]}`;
     if (count === 0 && names === "") return [];
-    return `Broker ${id} has ${count > 0 ? replicas : "a failed log directory"}${names}. ${REMEDIES[problem]}`;
+    const alternative = count > 0 && problem !== "emptied" ? REPLACE : "";
+    return `Broker ${id} has ${count > 0 ? replicas : "a failed log directory"}${names}. ${REMEDIES[problem]}${alternative}`;
   });
 }
 

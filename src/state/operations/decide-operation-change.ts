@@ -157,7 +157,7 @@ function* decideTargets(
   const storedPages = before.targetPages;
   const targets = yield* checkingAssignments(list ?? [], view, { isPlan, storedPages });
   if (targets instanceof Refusal) return responseOnly(targets);
-  const violation = policies && (yield* checkingGoalFactors(goal, list, view, policies));
+  const violation = policies && (yield* checkingGoalFactors(before, list ?? [], view, policies));
   if (violation) return responseOnly(violation);
   const refusal = riskRefusal(yield* findingTargetRisks(targets, view), accept, mayDescribe);
   if (refusal !== null) return responseOnly(refusal);

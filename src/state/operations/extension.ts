@@ -1,7 +1,10 @@
 /** A decommission that starts during another one extends it. Options that the new request omits keep their values. */
 
+import { ErrorCode } from "../../base/error-code.ts";
+import { Refusal } from "../../base/refusal.ts";
 import { isExtendable, type OperationState } from "../model/operation-state.ts";
-import type { Goal } from "../planning/plan.ts";
+import { brokersText } from "../partitions/obstacles.ts";
+import type { Goal, Scope } from "../planning/plan.ts";
 import { without } from "./move-steps.ts";
 
 type Decommission = Extract<Goal, { kind: "decommission" }>;
@@ -11,17 +14,30 @@ interface Limits {
   readonly maxMovesPerBroker?: number | undefined;
 }
 
-/** The goal of both requests, for the plan and for the start. Returns `goal` itself if it extends nothing. */
-export function extendedGoal(last: OperationState | null, goal: Decommission): Decommission {
+/** The goal of both requests, for the plan and for the start. Returns `goal` itself if it extends nothing. Error code: INVALID_REQUEST. */
+export function extendedGoal(
+  last: OperationState | null,
+  goal: Decommission,
+): Decommission | Refusal {
   if (!isExtendable(last) || goal.brokerIds.length === 0) return goal;
   const brokerIds = [...last.brokerIds, ...without(goal.brokerIds, last.brokerIds)];
   const hasTopics = Boolean(goal.topics?.length || goal.excludeTopics?.length);
+  const unnamedIds = without(last.brokerIds, goal.brokerIds);
+  // Otherwise the first command would report success although its brokers keep replicas.
+  if (hasTopics && unnamedIds.length > 0 && topicsKey(goal) !== topicsKey(last)) {
+    const message = `The topics would also apply to the running decommission of ${brokersText(unnamedIds)}. Omit them, or name all brokers.`;
+    return new Refusal(ErrorCode.INVALID_REQUEST, message);
+  }
   return {
     ...goal,
     ...(!hasTopics && { topics: last.topics, excludeTopics: last.excludeTopics }),
     ...(!goal.toBrokerIds?.length && { toBrokerIds: without(last.toBrokerIds, brokerIds) }),
     brokerIds,
   };
+}
+
+function topicsKey({ topics = [], excludeTopics = [] }: Scope): string {
+  return JSON.stringify([topics.toSorted(), excludeTopics.toSorted()]);
 }
 
 /** What the operation keeps. Its goal, its destinations and its accepted risks are those of the new request. */

@@ -29,7 +29,7 @@ const START_AGAIN =
   "The operation uses only the brokers of its start, so first cancel it with `quorate reassignment cancel`, and start it again afterwards.";
 
 const INCOMPLETE_LIST =
-  "The operation waits for the rest of its list of moves. If its command has ended, run `quorate reassignment cancel`, and repeat the command.";
+  "The operation waits for the rest of its list of moves, which never arrives if its command has ended.";
 const REPEAT = "Repeat the command of the decommission.";
 const RESTART = "Run `quorate reassignment cancel`, and repeat the command of the operation.";
 
@@ -181,7 +181,9 @@ export class MoveQueue {
 
 function* planning(view: MetadataView, operation: OperationState): Steps<PlannedMoves | Refusal> {
   const { kind, brokerIds, topicId, replicationFactor, destinationIds } = operation;
-  if (operation.awaitsTargets) return new Refusal(ErrorCode.INVALID_REQUEST, INCOMPLETE_LIST);
+  const remedy = kind === "decommission" ? REPEAT : RESTART;
+  if (operation.awaitsTargets)
+    return new Refusal(ErrorCode.INVALID_REQUEST, `${INCOMPLETE_LIST} ${remedy}`);
   const { moveCount, moveAt } = yield* findingAssignedMoves(view, operation);
   const isListed = operation.targetPages > 0;
   const isDeleted = kind === "replication-factor" && view.topicById(topicId) === null;
@@ -192,7 +194,7 @@ function* planning(view: MetadataView, operation: OperationState): Steps<Planned
   const goal = { kind, brokerIds, topicId, replicationFactor, topics, excludeTopics, toBrokerIds };
   const plan = yield* planMoves(view, goal, { destinationIds });
   if (plan instanceof Refusal || plan.copies === 0) return plan;
-  if (isListed) return heldBack(plan, kind === "decommission" ? REPEAT : RESTART);
+  if (isListed) return heldBack(plan, remedy);
   // The other risks hold back only the moves that have them.
   const mixed = plan.risks.find(({ risk }) => risk === "mixed-racks");
   if (mixed === undefined || acceptedRisks.includes(mixed.risk)) return plan;

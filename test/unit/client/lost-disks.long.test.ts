@@ -212,7 +212,7 @@ test("the commands name a failed directory", async () => {
     current_metadata_offset: 0,
     offline_log_dirs: [NEW_DISK],
   });
-  const problem = `Broker 12 has 1 replica in a failed log directory (${NEW_DISK}). Repair or replace the disk, and restart the broker.`;
+  const problem = `Broker 12 has 1 replica in a failed log directory (${NEW_DISK}). Repair or replace the disk, and restart the broker. To replace such replicas on other brokers instead, use \`quorate reassignment repair\`.`;
   for (const command of ["broker describe 12", "doctor"])
     expect((await cluster.command(command)).join(" ").replace(/\s+/g, " ")).toContain(problem);
   expect(await cluster.command("why t 0")).toContain(

@@ -172,6 +172,15 @@ test("a partition that was blocked during the check moves when the printed comma
   expect(await operation()).toMatchObject({ state: "completed", finished_moves: 1 });
 });
 
+test("the extension of a paused decommission says that nothing moves yet", async () => {
+  const { cluster, sizes } = await start({ t: [10] });
+  await cluster.command(`broker decommission 11 --to 13 ${sizes} --execute`);
+  await cluster.client.operations.pause();
+  expect((await cluster.command(`broker decommission 12 ${sizes} --execute`)).at(-1)).toBe(
+    "It is paused. Continue with `quorate reassignment resume`.",
+  );
+});
+
 test("a plan with more than 10,000 partitions is checked and started as a whole", async () => {
   const { cluster, sizes, operation } = await start({
     a: Array(5500).fill(0),

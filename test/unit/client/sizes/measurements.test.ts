@@ -53,6 +53,12 @@ test("the peak includes what a replica that is out of sync has yet to copy", () 
   expect(result.brokers[1]).toMatchObject({ disk_percent_before: 5, disk_percent_peak: 90 });
 });
 
+test("a partition that is being reassigned has the size of its old replica, not of the incomplete copy", () => {
+  const logDirs = brokers({ 0: 60 }, { 0: 5 }, { 1: 40 });
+  const result = check(logDirs, [move(0, [2], [3])], [move(0, [1], [2])]);
+  expect(result).toMatchObject({ copied_bytes: 60, full_broker_ids: [3] });
+});
+
 test("a dead broker needs no report unless it is a destination, or has the only replica", () => {
   const logDirs = brokers({ 0: 10 }, {});
   expect(check(logDirs, [move(0, [9, 1], [2, 1])])).toMatchObject({

@@ -67,6 +67,20 @@ test("an extension keeps the scope unless it names another one, without the dest
   expect([moving.replicas(), moving.replicas("other")]).toEqual([[[14], [15]], [[11]]]);
 });
 
+test("an extension changes the topics of the running decommission only if it names its brokers", () => {
+  const moving = new MovingCluster([[12]]);
+  moving.create("other", times(2, [11]));
+  moving.start(leaving(11), { maxMovesPerBroker: 1 });
+  for (const scope of [{ topics: ["orders"] }, { excludeTopics: ["other"] }])
+    expect(moving.start({ ...leaving(12), ...scope })).toBe(
+      "INVALID_REQUEST: The topics would also apply to the running decommission of broker 11. Omit them, or name all brokers.",
+    );
+  expect(moving.status).toMatchObject({ brokerIds: [11], isLimitedToTopics: false });
+  expect(moving.start({ ...leaving(11, 12), topics: ["orders"] })).toBeNull();
+  expect(moving.start({ ...leaving(13), topics: ["orders"] })).toBeNull();
+  expect(moving.status).toMatchObject({ brokerIds: [11, 12, 13], isLimitedToTopics: true });
+});
+
 test("an extension accepts a broker of the operation that is unregistered and empty by now", () => {
   const moving = new MovingCluster([[11], [12]]);
   moving.start(leaving(11, 13));

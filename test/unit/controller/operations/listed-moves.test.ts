@@ -73,6 +73,18 @@ test("an operation with an incomplete list can be cancelled", () => {
   expect(moving.view.operationTargets(0)).toEqual([]);
 });
 
+test("a decommission whose extension was interrupted continues when the command is repeated", () => {
+  const moving = new MovingCluster([[11], [11], [12]]);
+  const both = { kind: "decommission", brokerIds: [11, 12] } as const;
+  moving.start(DRAIN, listOf(times(2, [13])));
+  moving.start(both, { ...listOf([[14]], 1), hasMore: true });
+  moving.catchUp();
+  expect(moving.status.blockers[0]?.reason).toMatch(/Repeat the command of the decommission\.$/);
+  moving.start(both, listOf(times(2, [15]), 1));
+  moving.catchUp();
+  expect([moving.status.state, moving.replicas()]).toEqual(["completed", [[13], [15], [15]]]);
+});
+
 test("an extension replaces the list of a decommission, also where a destination has died", () => {
   const moving = new MovingCluster(times(130, [11]));
   moving.start(DRAIN, listOf(times(130, [12])));

@@ -75,6 +75,26 @@ test("no reassignment or operation lowers the replication factor below the minim
   expect(cluster.reassign("a.x", BROKER_IDS.toReversed())).toEqual(["ok"]);
 });
 
+test("a list of moves does not take an operation past the minimum of the replication factor", async () => {
+  const message = refusal("a", "a.x", "replication_factor=2 is below the minimum of 3");
+  const start = async (request: object) =>
+    (await cluster.gateway.ask("POST", "/operations", request)).body;
+  const moveOf = (topic_name: string, replicas: number[]) => [
+    { topic_name, partition_id: 1, replicas },
+  ];
+  const goal = { goal: "replication-factor", topic_name: "a.x", replication_factor: 2 };
+  for (const assignments of [[], moveOf("deleted", [11, 12]), moveOf("a.x", [11, 12])])
+    expect(await start({ ...goal, assignments })).toEqual({ error_code: 40002, message });
+
+  const operation_id = "OperationAAAAAAAAAAAAA";
+  const assignments = [...moveOf("deleted", [11, 12]), ...moveOf("a.x", BROKER_IDS)];
+  const first = { ...goal, replication_factor: 3, assignments, has_more_assignments: true };
+  expect(await start({ ...first, operation_id })).toMatchObject({ state: "running" });
+  const rest = { goal: "rebalance", assignments: moveOf("a.x", [11, 12]), operation_id };
+  expect(await start(rest)).toEqual({ error_code: 40002, message });
+  await cluster.client.operations.cancel();
+});
+
 test("the check lists the violations of an older topic, which can be repaired in steps but not worsened", async () => {
   const { violations } = (await cluster.client.policies.check()).value;
   expect(violations.map(({ topic_name, problem }) => `${topic_name}: ${problem}`)).toEqual([
