@@ -1,11 +1,11 @@
 /** Runs a benchmark, for the tests that keep its small form working. */
 
 import { execFile } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { expect } from "vitest";
-import { testFolder } from "../support/command.ts";
+import { expect, onTestFinished } from "vitest";
 import type { Run } from "./json.ts";
 
 const MAIN = join(import.meta.dirname, "main.ts");
@@ -18,7 +18,9 @@ export async function bench(args: string, signal: AbortSignal): Promise<string> 
 
 /** Expects a number for Quorate in each row of a case. */
 export async function expectNumbers(args: string, signal: AbortSignal): Promise<void> {
-  const path = join(testFolder(), "run.json");
+  const folder = mkdtempSync(join(tmpdir(), "quorate-bench-smoke-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const path = join(folder, "run.json");
   await bench(`${args} --json ${path}`, signal);
   const { rows } = JSON.parse(readFileSync(path, "utf8")) as Run;
   expect(rows).not.toEqual([]);
