@@ -11,6 +11,7 @@ import {
   isInProgress,
   type OperationState,
   operationRecord,
+  type Target,
 } from "../model/operation-state.ts";
 import type { PolicyGuard } from "../model/topic-policy.ts";
 import { brokersText } from "../partitions/obstacles.ts";
@@ -159,6 +160,13 @@ function* decideTargets(
   if (targets instanceof Refusal) return responseOnly(targets);
   const violation = policies && (yield* checkingGoalFactors(before, list ?? [], view, policies));
   if (violation) return responseOnly(violation);
+  // The executor would add and remove a replica of such a partition for ever.
+  const isOther = ({ topicId, replicas }: Target) =>
+    topicId !== before.topicId || replicas.length !== before.replicationFactor;
+  if (before.kind === "replication-factor" && targets.some(isOther)) {
+    const message = `Each assignment must be for the topic of the goal, and have ${before.replicationFactor} replicas.`;
+    return responseOnly(new Refusal(ErrorCode.INVALID_REQUEST, message));
+  }
   const refusal = riskRefusal(yield* findingTargetRisks(targets, view), accept, mayDescribe);
   if (refusal !== null) return responseOnly(refusal);
   const targetPages = storedPages + (list === undefined ? 0 : pageCount(targets));

@@ -50,6 +50,15 @@ test.each([
   },
 );
 
+test("a list that contradicts the replication factor of its goal is refused", () => {
+  const moving = new MovingCluster([[11]]);
+  const goal = { kind: "replication-factor", topic: "orders", replicationFactor: 2 } as const;
+  expect(moving.start(goal, listOf([[11, 12, 13]]))).toBe(
+    "INVALID_REQUEST: Each assignment must be for the topic of the goal, and have 2 replicas.",
+  );
+  expect(moving.view.operation()).toBe(null);
+});
+
 test("no move starts before the last part of a list, and a repeated part changes no target", () => {
   const moving = new MovingCluster(times(2, [11]), formatted(3));
   moving.start(DRAIN, { ...ID, ...listOf([[12]]), hasMore: true });
