@@ -127,8 +127,12 @@ function* decideStart(
 ): Steps<Decision<OperationStatus | Refusal>> {
   const { goal, operationId } = start;
   const last = view.operation();
-  if (last?.requestId === operationId && last.awaitsTargets && isInProgress(last))
-    return yield* decideTargets(start, last, 0, view, context);
+  if (last?.requestId === operationId && last.awaitsTargets && isInProgress(last)) {
+    // The list is checked for the goal of this request, but executed for the stored one.
+    if (goal.kind === last.kind) return yield* decideTargets(start, last, 0, view, context);
+    const message = `The operation with this id has the goal ${last.kind}.`;
+    return responseOnly(new Refusal(ErrorCode.INVALID_REQUEST, message));
+  }
   if (last?.operationId === operationId || last?.requestId === operationId)
     return responseOnly(statusOf(last, view, context.timeMs));
   const extended = goal.kind === "decommission" && isExtendable(last) ? last : null;

@@ -23,17 +23,18 @@ export function* checkingGoalFactors(
   return null;
 }
 
-/** The other goals keep the replication factor of every partition. */
+/** The other goals keep the replication factor of every partition. After a list, an operation still removes replicas for its goal. */
 function* targetFactors(
   goal: OperationGoal,
   list: readonly Assignment[] | undefined,
   view: MetadataView,
 ) {
-  if (goal.kind === "replication-factor" && list === undefined) {
+  if (goal.kind === "replication-factor") {
     const topic = view.topicById(goal.topicId)?.name ?? "";
     for (const { partition } of view.partitions(goal.topicId))
       yield { topic, partition, factor: goal.replicationFactor };
-  } else if (goal.kind === "assignments" || goal.kind === "replication-factor") {
+  }
+  if (goal.kind === "assignments" || goal.kind === "replication-factor") {
     for (const { topic, partitionIndex, replicas } of list ?? []) {
       const partition = view.partition(view.topicByName(topic)?.topicId ?? "", partitionIndex);
       yield { topic, partition, factor: replicas.length };

@@ -67,12 +67,34 @@ test("no reassignment or operation lowers the replication factor below the minim
   const partitions = [{ topic_name: "a.x", partition_id: 1, replicas: [11, 12] }];
   for (const goal of [
     { goal: "replication-factor", topic_name: "a.x", replication_factor: 2 },
+    // After its list, the operation still removes the replicas that exceed its goal.
+    { goal: "replication-factor", topic_name: "a.x", replication_factor: 2, assignments: [] },
     { goal: "assignments", assignments: partitions },
   ]) {
     const { status, body } = await cluster.gateway.ask("POST", "/operations", goal);
     expect([status, body]).toEqual([400, { error_code: 40002, message }]);
   }
   expect(cluster.reassign("a.x", BROKER_IDS.toReversed())).toEqual(["ok"]);
+});
+
+test("a list of assignments cannot continue under another goal, whose factors are not checked", async () => {
+  const own = await PolicyCluster.start();
+  own.add("x", { partitions: 2 });
+  await own.set("x", "x", { replication_factor: { min: 3 } });
+  const part = (goal: string, partition_id: number, replicas: readonly number[]) =>
+    own.gateway.ask("POST", "/operations", {
+      operation_id: "AAAAAAAAAAAAAAAAAAAABw",
+      goal,
+      assignments: [{ topic_name: "x", partition_id, replicas }],
+      has_more_assignments: goal === "assignments",
+    });
+  expect((await part("assignments", 0, BROKER_IDS)).status).toBe(202);
+  const { status, body } = await part("rebalance", 1, [11]);
+  expect([status, body]).toEqual([
+    400,
+    { error_code: 40002, message: "The operation with this id has the goal assignments." },
+  ]);
+  expect(own.view.operation()).toMatchObject({ targetPages: 1, awaitsTargets: true });
 });
 
 test("the check lists the violations of an older topic, which can be repaired in steps but not worsened", async () => {
