@@ -27,6 +27,9 @@ interface SetOptions {
   readonly namePrefix?: string[];
 }
 
+/** A check reads all topics, which takes about 13 s for 100,000. */
+const CHECK_TIMEOUT_MS = 300_000;
+
 export function addPolicyCommands(program: Command): void {
   const policy = program.command("policy").description("protect topics, and limit their settings");
   addClientCommand(policy, "set <name>", "add a policy, or replace all rules of one")
@@ -154,8 +157,9 @@ async function deletePolicy(client: QuorateClient, name: string, options: Confir
   return changeOutput(`Deleted policy ${name}.`, policy);
 }
 
-async function checkPolicies(client: QuorateClient, name: string | undefined): Promise<Output> {
-  const { violations, violation_count } = (await client.policies.check({ policyName: name })).value;
+export async function checkPolicies(client: QuorateClient, name?: string): Promise<Output> {
+  const options = { policyName: name, timeoutMs: CHECK_TIMEOUT_MS, tryTimeoutMs: CHECK_TIMEOUT_MS };
+  const { violations, violation_count } = (await client.policies.check(options)).value;
   if (violation_count > 0) process.exitCode = 2;
   const output = listOutput(
     violations,

@@ -5,6 +5,8 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
   /** The time for all attempts of this call. Default: `timeoutMs` of the client. */
   readonly timeoutMs?: number | undefined;
+  /** The time for one attempt of this call. Default: `tryTimeoutMs` of the client. */
+  readonly tryTimeoutMs?: number | undefined;
 }
 
 /** Options of reads at an offset. Without them a read is linearizable. */

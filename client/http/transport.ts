@@ -89,9 +89,10 @@ export class Transport {
 
   async #withRetries<T>(
     request: Request,
-    { signal, timeoutMs = this.#options.timeoutMs }: CallOptions,
+    options: CallOptions,
     use: (opened: OpenResponse) => Promise<T>,
   ): Promise<T> {
+    const { signal, timeoutMs = this.#options.timeoutMs } = options;
     const deadlineMs = performance.now() + timeoutMs + request.waitMs;
     let isLost = false;
     for (let tries = 1; ; tries += 1) {
@@ -101,7 +102,7 @@ export class Transport {
       const leftMs = deadlineMs - performance.now();
       const outcome: Outcome<T> =
         typeof base === "string"
-          ? await this.#attempt(request, signal, { base, leftMs, use })
+          ? await this.#attempt(request, options, { base, leftMs, use })
           : { error: base, isSent: false };
       if ("value" in outcome) return outcome.value;
       const error: QuorateError = isLost ? outcome.error.withUnknownOutcome() : outcome.error;
@@ -135,7 +136,7 @@ export class Transport {
 
   async #attempt<T>(
     { endpoint, target, init, waitMs }: Request,
-    signal: AbortSignal | undefined,
+    { signal, tryTimeoutMs = this.#options.tryTimeoutMs }: CallOptions,
     {
       base,
       leftMs,
@@ -145,7 +146,7 @@ export class Transport {
     const isChange = endpoint.method !== "GET";
     const isRepeatable = endpoint.retryOn === "any-error";
     const timer = new AbortTimer(signal);
-    timer.restart(isRepeatable ? Math.min(this.#options.tryTimeoutMs + waitMs, leftMs) : leftMs);
+    timer.restart(isRepeatable ? Math.min(tryTimeoutMs + waitMs, leftMs) : leftMs);
     try {
       const response = await this.#options.fetch(base + target, { ...init, signal: timer.signal });
       const isSuperseded = this.#addresses.all.length > 1 ? () => this.#isSuperseded(base) : null;
