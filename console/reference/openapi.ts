@@ -140,6 +140,7 @@ const BODIES: Readonly<Record<string, object>> = {
     listeners: [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092 }],
   },
   startOperation: { goal: "rebalance", validate_only: true },
+  setPolicy: { pattern_type: "PREFIXED", pattern: "", action: "warn", partitions: { max: 100 } },
   setScramCredential: { password: "replace-this-password" },
   alterClientQuotas: {
     entity: { user: "alice" },

@@ -13,6 +13,18 @@ const WAIT_MS = 20_000;
 const PAUSE_MS = 100;
 const RETRY_MS = 500;
 
+let followedUntilMs = 0;
+
+/** True while a tab waits for the next change. Its poll ignores the NoOpRecords of an idle log, which would reload every screen. */
+export function isLogFollowed(): boolean {
+  return Date.now() < followedUntilMs;
+}
+
+function onPolled(offset: number): void {
+  followedUntilMs = Date.now() + WAIT_MS + RETRY_MS;
+  noteOffset(offset);
+}
+
 /** Keeps `newestOffset` up to date while the tab is active; returns the function that stops it. */
 export function followLogEnd(): () => void {
   return effect(() => {
@@ -20,7 +32,7 @@ export function followLogEnd(): () => void {
     // Clusters of one deployment can have the same id.
     const name = `quorate ${baseUrl} ${clusterId.value} ${principal.value}`;
     const channel = new BroadcastChannel(name);
-    channel.onmessage = ({ data }) => noteOffset(data);
+    channel.onmessage = ({ data }) => onPolled(data);
     const stop = new AbortController();
     const { signal } = stop;
     const run = (): Promise<void> => poll(channel, signal);
@@ -42,10 +54,11 @@ async function poll(channel: BroadcastChannel, signal: AbortSignal): Promise<voi
         waitMs: WAIT_MS,
         signal,
       });
-      noteOffset(value.high_watermark - 1);
+      onPolled(value.high_watermark - 1);
       channel.postMessage(newestOffset.peek());
       await sleep(PAUSE_MS, signal);
     } catch (error) {
+      followedUntilMs = 0;
       // The poll of the voters also reports offsets, so screens stay live without the permission to read the log.
       await sleep(statusOf(error) === 403 ? WAIT_MS : RETRY_MS, signal);
     }

@@ -10,6 +10,7 @@ import {
 } from "../../client/sentences/faults.ts";
 import { whenActive } from "./activity.ts";
 import { path } from "./location.ts";
+import { isLogFollowed } from "./log-end.ts";
 import { isQuorumDown } from "./query.ts";
 import { api, noteOffset, statusOf } from "./session.ts";
 
@@ -54,7 +55,8 @@ async function poll(signal: AbortSignal): Promise<void> {
       members.value = (await api().quorum.listMembers({ signal }).first()).value;
       isUnreachable.value = false;
       faults.value = faultsOfMembers(members.value);
-      for (const { state } of members.value.data) noteOffset(state && state.high_watermark - 1);
+      for (const { state } of isLogFollowed() ? [] : members.value.data)
+        noteOffset(state && state.high_watermark - 1);
     } catch (error) {
       // Another cluster runs at this address now, so all offsets are void.
       if (statusOf(error) === 404) location.reload();

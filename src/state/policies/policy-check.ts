@@ -51,6 +51,8 @@ interface Finding {
 type Transition = readonly [before: Layers | null, after: Layers];
 
 const MAX_LISTED_VIOLATIONS = 100;
+/** Messages are cut, and a long list of allowed values must not displace the remedy. */
+const MAX_PROBLEM_LENGTH = 300;
 /** If a change of defaults affects neither of these topics, it affects none. */
 const MOST_EXPOSED: readonly Configs[] = [NO_CONFIGS, new Map([["cleanup.policy", "delete"]])];
 
@@ -256,7 +258,9 @@ export class PolicyCheck implements PolicyGuard {
 }
 
 function refusalOf(policy: string, finding: Finding): Refusal {
-  const { problem, isProtection, isHidden } = finding;
+  const { isProtection, isHidden } = finding;
+  const isLong = finding.problem.length > MAX_PROBLEM_LENGTH;
+  const problem = isLong ? `${finding.problem.slice(0, MAX_PROBLEM_LENGTH)}..` : finding.problem;
   const topic = isHidden ? "<hidden>" : finding.topic;
   const message = isProtection
     ? `Policy ${policy} protects topic ${topic}: ${problem}. To allow this for an hour, run \`quorate topic unprotect ${topic}\`.`

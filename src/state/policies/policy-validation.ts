@@ -2,7 +2,7 @@
 
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
-import type { Steps } from "../../base/steps.ts";
+import { countSteps, type Steps } from "../../base/steps.ts";
 import { hasLegalCharacters } from "../model/topic-name.ts";
 import { type PolicyBound, SIZE_BOUNDS, type TopicPolicy } from "../model/topic-policy.ts";
 import { boundOf, boundProblem, rangeOf } from "./bounds.ts";
@@ -13,6 +13,8 @@ import { type Selection, selects } from "./policy-set.ts";
 export const MAX_POLICY_NAME_LENGTH = 260;
 /** All policies are kept in memory. */
 const MAX_POLICY_LENGTH = 4000;
+/** The pairs of name prefixes that one step compares. */
+const PAIRS_PER_STEP = 200;
 
 /** Returns the policy with its values in their canonical form. `others` are the further policies. Error code: INVALID_REQUEST. */
 export function* validatingPolicy(
@@ -38,6 +40,7 @@ export function* validatingPolicy(
   for (const other of policy.action === "block" ? others : []) {
     yield;
     if (other.action !== "block" || !overlap(policy, other)) continue;
+    yield* countSteps((policy.namePrefixes.length * other.namePrefixes.length) / PAIRS_PER_STEP);
     const problem = contradiction(policy, other) ?? contradiction(other, policy);
     if (problem !== null)
       return invalid(`policy ${other.name} applies to the same topics, and with it ${problem}`);

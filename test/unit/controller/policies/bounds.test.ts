@@ -61,12 +61,20 @@ test("a default of the brokers cannot move a topic out of its bounds", () => {
   ]);
 });
 
+test("a refusal keeps its remedy if the policy has very many prefixes", async () => {
+  const name_prefixes = Array.from({ length: 200 }, (_, index) => `many.team-${index}`);
+  await cluster.set("many", "many.", { name_prefixes });
+  expect(cluster.create(["many.x"], {})[0]).toMatch(/\.\.\. To allow .* delete many`\.$/);
+});
+
 test("no reassignment or operation lowers the replication factor below the minimum", async () => {
   const message = refusal("a", "a.x", "replication_factor=2 is below the minimum of 3");
   expect(cluster.reassign("a.x", [11, 12])).toEqual([message]);
   const partitions = [{ topic_name: "a.x", partition_id: 1, replicas: [11, 12] }];
   for (const goal of [
     { goal: "replication-factor", topic_name: "a.x", replication_factor: 2 },
+    // After its list, the operation still removes the replicas that exceed its goal.
+    { goal: "replication-factor", topic_name: "a.x", replication_factor: 2, assignments: [] },
     { goal: "assignments", assignments: partitions },
   ]) {
     const { status, body } = await cluster.gateway.ask("POST", "/operations", goal);
@@ -85,14 +93,26 @@ test("a list of moves does not take an operation past the minimum of the replica
   const goal = { goal: "replication-factor", topic_name: "a.x", replication_factor: 2 };
   for (const assignments of [[], moveOf("deleted", [11, 12]), moveOf("a.x", [11, 12])])
     expect(await start({ ...goal, assignments })).toEqual({ error_code: 40002, message });
+});
 
-  const operation_id = "OperationAAAAAAAAAAAAA";
-  const assignments = [...moveOf("deleted", [11, 12]), ...moveOf("a.x", BROKER_IDS)];
-  const first = { ...goal, replication_factor: 3, assignments, has_more_assignments: true };
-  expect(await start({ ...first, operation_id })).toMatchObject({ state: "running" });
-  const rest = { goal: "rebalance", assignments: moveOf("a.x", [11, 12]), operation_id };
-  expect(await start(rest)).toEqual({ error_code: 40002, message });
-  await cluster.client.operations.cancel();
+test("a list of assignments cannot continue under another goal, whose factors are not checked", async () => {
+  const own = await PolicyCluster.start();
+  own.add("x", { partitions: 2 });
+  await own.set("x", "x", { replication_factor: { min: 3 } });
+  const part = (goal: string, partition_id: number, replicas: readonly number[]) =>
+    own.gateway.ask("POST", "/operations", {
+      operation_id: "AAAAAAAAAAAAAAAAAAAABw",
+      goal,
+      assignments: [{ topic_name: "x", partition_id, replicas }],
+      has_more_assignments: goal === "assignments",
+    });
+  expect((await part("assignments", 0, BROKER_IDS)).status).toBe(202);
+  const { status, body } = await part("rebalance", 1, [11]);
+  expect([status, body]).toEqual([
+    400,
+    { error_code: 40002, message: "The operation with this id has the goal assignments." },
+  ]);
+  expect(own.view.operation()).toMatchObject({ targetPages: 1, awaitsTargets: true });
 });
 
 test("the check lists the violations of an older topic, which can be repaired in steps but not worsened", async () => {
