@@ -55,8 +55,7 @@ async function poll(signal: AbortSignal): Promise<void> {
       members.value = (await api().quorum.listMembers({ signal }).first()).value;
       isUnreachable.value = false;
       faults.value = faultsOfMembers(members.value);
-      for (const { state } of isLogFollowed() ? [] : members.value.data)
-        noteOffset(state && state.high_watermark - 1);
+      noteOffsets(members.value);
     } catch (error) {
       // Another cluster runs at this address now, so all offsets are void.
       if (statusOf(error) === 404) location.reload();
@@ -68,6 +67,11 @@ async function poll(signal: AbortSignal): Promise<void> {
     if (outage.value === null) lastAvailableMs.value = Date.now();
     await sleep(path.value === "/" || isQuorumDown.value ? FAST_POLL_MS : SLOW_POLL_MS, signal);
   }
+}
+
+function noteOffsets({ data }: KafkaQuorumMemberList): void {
+  if (isLogFollowed()) return;
+  for (const { state } of data) noteOffset(state && state.high_watermark - 1);
 }
 
 function faultsWithoutMembers(signal: AbortSignal): Promise<NamedFault[]> {
