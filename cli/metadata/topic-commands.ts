@@ -85,9 +85,11 @@ export function addTopicCommands(program: Command): void {
     "protect <topic>",
     "refuse the deletion of a topic, and configs that discard its messages",
   ).action(run(protectTopic));
-  addClientCommand(topic, "unprotect <topic>", "lift the protection of a topic for an hour").action(
-    run(unprotectTopic),
-  );
+  addClientCommand(
+    topic,
+    "unprotect <topic>",
+    "lift the protection of a topic for an hour; `quorate policy delete` lifts it permanently",
+  ).action(run(unprotectTopic));
   const partition = program.command("partition").description("find partitions that need attention");
   addClientCommand(partition, "list", "list partitions by state, such as offline, or by broker")
     .addOption(new Option("--state <state>", "the state to list").choices(STATES))

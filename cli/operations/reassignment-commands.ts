@@ -34,10 +34,11 @@ import {
   withExecuteOptions,
   withTopicOptions,
 } from "./operation-options.ts";
-import { NOT_STARTED, runPlan, runPlanBySize } from "./run-plan.ts";
+import { runPlan, runPlanBySize } from "./run-plan.ts";
 import {
   checkProposal,
   controllerRisks,
+  notStartedText,
   startOperation,
   validateRequest,
 } from "./start-operation.ts";
@@ -256,7 +257,9 @@ async function applyFile(
     await validateRequest(client, request, controllerRisks(options)).catch((error: unknown) =>
       note(`Warning: ${explain(error)}`),
     );
-    return moves.length === 0 ? table : { ...table, lines: [...lines, NOT_STARTED] };
+    return moves.length === 0
+      ? table
+      : { ...table, lines: [...lines, notStartedText(checked, options)] };
   }
   for (const line of lines) report(line);
   return startOperation(client, checked, options);

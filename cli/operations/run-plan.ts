@@ -17,9 +17,13 @@ import { planBySize } from "../sizes/plan-by-size.ts";
 import { assignmentFile } from "./assignment-file.ts";
 import { findingLines, planLines } from "./operation-lines.ts";
 import { type PlanOptions, scopeOf } from "./operation-options.ts";
-import { checkProposal, limitsOf, type Proposal, startOperation } from "./start-operation.ts";
-
-export const NOT_STARTED = "Nothing was changed. Add --execute to start.";
+import {
+  checkProposal,
+  limitsOf,
+  notStartedText,
+  type Proposal,
+  startOperation,
+} from "./start-operation.ts";
 
 /** The JSON form of the result is the plan, or with `--execute` the operation. */
 export async function runPlan(
@@ -56,9 +60,10 @@ export async function runPlanBySize(client: QuorateClient, options: PlanOptions)
   const sizes = await readSizes(client, options);
   if (sizes.logDirs.size === 0)
     throw new CommandError(
-      ["--by size needs the sizes of the partitions. Nothing was changed.", ...sizes.gaps].join(
-        "\n",
-      ),
+      [
+        "--by size needs the sizes of the partitions, from the brokers or from a file (--sizes). Nothing was changed.",
+        ...sizes.gaps,
+      ].join("\n"),
       ExitStatus.REFUSED,
     );
   showProgress("Planning");
@@ -122,7 +127,8 @@ async function runProposal(
     );
   const isEmpty = moves.length + hiddenCount + shown.blockedCount === 0;
   const value = { ...shown.value, sizes: checked.check };
-  return { value, lines: [isEmpty ? "No partition needs to change." : NOT_STARTED] };
+  const last = isEmpty ? "No partition needs to change." : notStartedText(checked, options);
+  return { value, lines: [last] };
 }
 
 function savePlan({ moves: data, hiddenCount = 0 }: Proposal, path: string): void {

@@ -90,7 +90,7 @@ function fullDiskText(
     `The plan would fill a disk of ${listed(full)}, above the limit of ${maxDiskPercent}% (--max-disk-percent).`,
     request.goal === "rebalance" && "`quorate rebalance --by size` plans within the limit.",
     others.length > 0
-      ? `To copy only to the other brokers, use \`--to ${others.join()}\`.`
+      ? `Free space there, or try a plan that copies only to the other brokers: \`--to ${others.join()}\`.`
       : "Free space there, or choose other brokers.",
   ]
     .filter((sentence) => sentence !== false)
@@ -144,7 +144,25 @@ function refusalOf(proposal: CheckedProposal, options: ExecuteOptions): string |
   if (check === null) return null;
   if (check.full_broker_ids.length > 0) return "The plan would fill a disk beyond the limit.";
   if (check.unchecked.length === 0 || options.accept?.includes(UNKNOWN_SIZES)) return null;
-  return `Cannot check that the disks have room for the plan. Provide the sizes with --command-config or --sizes, or check the disks yourself and add \`--accept ${[...risks, UNKNOWN_SIZES].join()}\`.`;
+  const remedy =
+    options.sizes === undefined && check.brokers.length === 0
+      ? "Provide the sizes with --command-config or --sizes"
+      : "Provide the missing sizes that the plan names";
+  return `Cannot check that the disks have room for the plan. ${remedy}, or check the disks yourself and add \`--accept ${[...risks, UNKNOWN_SIZES].join()}\`.`;
+}
+
+/** The last line of a plan without `--execute`. It names what would prevent the start. */
+export function notStartedText(
+  { check, risks = [] }: CheckedProposal,
+  { accept = [] }: ExecuteOptions,
+): string {
+  if (check?.full_broker_ids.length)
+    return "Nothing was changed. This plan cannot start, because it would fill a disk beyond the limit.";
+  const all: ExecuteOptions["accept"] = check?.unchecked.length ? [...risks, UNKNOWN_SIZES] : risks;
+  const text = "Nothing was changed. Add --execute to start.";
+  return all.every((risk) => accept.includes(risk))
+    ? text
+    : `${text} First avoid the risks above, or also add \`--accept ${all.join()}\`.`;
 }
 
 export function controllerRisks({ accept = [] }: ExecuteOptions): RiskName[] {

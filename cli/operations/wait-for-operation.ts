@@ -83,7 +83,8 @@ class CopyMeter {
     if (this.#hasSizes || sample === null || sample.gaps.length === 0) return;
     // Further attempts would only fill the logs of the brokers with failed logins.
     this.#dueMs = Number.POSITIVE_INFINITY;
-    note(`The progress lacks the bytes. ${sample.gaps.join(" ")}`);
+    note("Cannot show how many bytes remain. The operation is not affected.");
+    for (const gap of sample.gaps) note(gap);
   }
 }
 

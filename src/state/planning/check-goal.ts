@@ -171,9 +171,11 @@ function rackAdvice(view: MetadataView, rules: GoalRules): string {
     .filter((one) => !isClosedToReplicas(view, one) && !rules.leavingIds.has(one.brokerId))
     .map(({ brokerId }) => brokerId)
     .filter((id) => !rules.isDestination(id));
+  const isLimited = rules.receiverIds.length < rules.destinations.length;
+  const scope = isLimited ? "Check that --to names a broker in each of their racks. " : "";
   if (unusedIds.length > 0)
-    return `The plan cannot use ${brokersText(unusedIds)} now. Wait until all brokers are active, or name the destinations with --to, so that the moves wait for them. ${destinationObstacles(view, unusedIds)}`;
-  return "To avoid that, each of their racks needs another broker that may get replicas.";
+    return `${scope}The plan cannot use ${brokersText(unusedIds)} now. Wait until all brokers are active, or name the destinations with --to, so that the moves wait for them. ${destinationObstacles(view, unusedIds)}`;
+  return `${scope}To avoid the risk, each of their racks needs another broker that may get replicas.`;
 }
 
 function mixedRacks({ destinations }: GoalRules): Risk[] {

@@ -50,10 +50,10 @@ export function planWarnings(view: MetadataView, layout: Layout, findings: Findi
       `The plan cannot move ${counted(offlinePartitions, "offline partition")}. See \`quorate partition list --state offline\`.`,
     isRebalance &&
       totals.some((total) => total > least + 1) &&
-      "The counts stay uneven, because the spread over racks comes first or because some replicas cannot move.",
+      "The counts stay uneven, because the spread over racks comes first, or because some replicas cannot move or are outside the scope.",
     !isRebalance &&
       rackViolations > 0 &&
-      `The cluster keeps ${counted(rackViolations, "rack violation")} among replicas that this plan does not move. Run a rebalance afterwards.`,
+      `The cluster has ${counted(rackViolations, "rack violation")} after this plan. Run a rebalance afterwards, when all brokers are active.`,
     isRebalance &&
       rackViolations > 0 &&
       `The cluster keeps ${counted(rackViolations, "rack violation")}, because the plan cannot change those partitions or use the brokers that they need.`,

@@ -43,7 +43,7 @@ export function boundProblem(
     : `${name}=${valueText(name, after)}`;
   if (allowed.length > 0) {
     const choices = allowed.map((text) => valueText(name, text)).join(" or ");
-    return allowed.includes(after) ? null : `${subject} is not ${choices}`;
+    return allowed.includes(after) ? null : `${subject} is not allowed, only ${choices}`;
   }
   const { min, max } = rangeOf(bound);
   const value = magnitude(name, after);

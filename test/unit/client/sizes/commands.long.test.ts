@@ -108,6 +108,16 @@ test("a rebalance by size keeps to its scope and to the limit, and skips topics 
   );
 });
 
+test("a plan does not suggest --execute if it would fill a disk", async () => {
+  const { cluster, sizes } = await start({ t: [10, 10] });
+  const last = async (percent: number) =>
+    (await cluster.command(`broker decommission 11 ${sizes} --max-disk-percent ${percent}`)).at(-1);
+  expect(await last(85)).toBe("Nothing was changed. Add --execute to start.");
+  expect(await last(5)).toBe(
+    "Nothing was changed. This plan cannot start, because it would fill a disk beyond the limit.",
+  );
+});
+
 test("a rebalance by size names a broker that it cannot use", async () => {
   const { cluster, sizes } = await start({ t: [10, 10] });
   await fence(cluster, 13);
@@ -124,11 +134,12 @@ test("without sizes nothing starts until the printed option accepts that", async
   const { value } = await cluster.client.brokers.register({ broker_id: 14, listeners, rack: "c" });
   cluster.running.set(14, value.broker_epoch);
   await cluster.run(0);
-  expect((await cluster.command("broker decommission 11")).slice(-5, -1)).toEqual([
+  expect((await cluster.command("broker decommission 11")).slice(-5)).toEqual([
     "Risk unknown-sizes: The plan could fill a disk unnoticed.",
     "Cannot read the sizes of brokers 11, 12, 13 (127.0.0.1:9092: other brokers have the same address).",
     `Cannot read the sizes of broker 14 (127.0.0.1:${port}: connect ECONNREFUSED 127.0.0.1:${port}).`,
     "--command-config sets the protocol and the credentials.",
+    "Nothing was changed. Add --execute to start. First avoid the risks above, or also add `--accept unknown-sizes`.",
   ]);
   await expect(cluster.command("broker decommission 11 --execute")).rejects.toMatchObject({
     status: 65,

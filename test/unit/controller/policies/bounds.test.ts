@@ -32,7 +32,7 @@ test.each([
   ],
   [
     { configs: { "cleanup.policy": "compact" } },
-    "cleanup.policy=compact is not delete or compact,delete",
+    "cleanup.policy=compact is not allowed, only delete or compact,delete",
   ],
 ])("a topic with %j is refused alone, also in a dry run", (options, problem) => {
   const other = `other-${cluster.view.offset}`;

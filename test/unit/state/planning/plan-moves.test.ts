@@ -127,7 +127,7 @@ describe("decommission", () => {
     expect(movesOf(plan)).toEqual([
       { topicId: TOPIC, partitionIndex: 0, from: [1, 2], to: [1, 4] },
     ]);
-    expect(plan.warnings[1]).toContain("keeps 1 rack violation");
+    expect(plan.warnings[1]).toContain("has 1 rack violation after this plan");
   });
 
   test("the replicas of a fenced and of an unregistered broker are replaced", () => {

@@ -84,6 +84,16 @@ describe("while the other broker of the rack is fenced", () => {
     expect(risksOf(plan)).toEqual({ "rack-spread": ["t/0"] });
     expect(plan).toMatchObject({ rackViolationsBefore: 0, rackViolationsAfter: 1 });
     expect(plan.risks[0]?.message).toContain("The plan cannot use broker 6 now.");
+    expect(plan.warnings.at(-1)).toBe(
+      "The cluster has 1 rack violation after this plan. Run a rebalance afterwards, when all brokers are active.",
+    );
+  });
+
+  test("a decommission whose destinations omit another rack names that cause", () => {
+    const plan = planIn(state, drain(2, { toBrokerIds: [4] }));
+    expect(plan.risks[0]?.message).toContain(
+      "Check that --to names a broker in each of their racks.",
+    );
   });
 
   test("a decommission that names it as a destination uses it without a risk", () => {
