@@ -13,7 +13,7 @@ import { changeOutput, listOutput, type Output } from "../command/output.ts";
 type ConfigBound = KafkaPolicy["configs"][number];
 type Range = NonNullable<KafkaPolicy["partitions"]>;
 
-interface SetOptions {
+interface SetOptions extends ConfirmOptions {
   readonly topic?: string;
   readonly prefix?: string;
   readonly allTopics?: boolean;
@@ -54,6 +54,7 @@ export function addPolicyCommands(program: Command): void {
         .choices(POLICY_ACTIONS)
         .default("block"),
     )
+    .addOption(yesOption())
     .action(run(setPolicy));
   addClientCommand(policy, "list", "list policies").action(run(listPolicies));
   addClientCommand(policy, "delete <name>", "delete a policy")
@@ -89,9 +90,19 @@ async function setPolicy(client: QuorateClient, name: string, options: SetOption
   // An unset variable in a script must not select all topics.
   if (!topic && !prefix && !allTopics)
     throw usageError("Select topics with --topic, --prefix or --all-topics.");
-  const { value } = await client.policies.set(name, {
+  const selection = {
     pattern_type: topic ? "LITERAL" : "PREFIXED",
     pattern: topic ?? prefix ?? "",
+  } as const;
+  const old = await findPolicy(client, name);
+  const keepsProtection =
+    options.deletionProtection &&
+    options.action === "block" &&
+    topicsText(selection) === (old && topicsText(old));
+  if (old?.deletion_protection && old.action === "block" && !keepsProtection)
+    await confirm(options, `This replaces the deletion protection of ${topicsText(old)}.`);
+  const { value } = await client.policies.set(name, {
+    ...selection,
     action: options.action,
     deletion_protection: options.deletionProtection,
     partitions: options.partitions,
@@ -102,7 +113,14 @@ async function setPolicy(client: QuorateClient, name: string, options: SetOption
     name_prefixes: options.namePrefix,
   });
   const effect = value.action === "block" ? "applies to" : "warns about";
-  return changeOutput(`Policy ${name} ${effect} ${topicsText(value)}: ${rulesText(value)}`, value);
+  return {
+    ...changeOutput(`Policy ${name} ${effect} ${topicsText(value)}: ${rulesText(value)}`, value),
+    notes: old === undefined ? [] : [`It replaces ${rulesText(old)} for ${topicsText(old)}.`],
+  };
+}
+
+async function findPolicy(client: QuorateClient, name: string): Promise<KafkaPolicy | undefined> {
+  return (await client.policies.list().all()).find((one) => one.policy_name === name);
 }
 
 async function listPolicies(client: QuorateClient): Promise<Output> {
@@ -118,7 +136,10 @@ async function listPolicies(client: QuorateClient): Promise<Output> {
   );
 }
 
-function topicsText({ pattern_type, pattern }: KafkaPolicy): string {
+function topicsText({
+  pattern_type,
+  pattern,
+}: Pick<KafkaPolicy, "pattern_type" | "pattern">): string {
   if (pattern_type === "LITERAL") return pattern;
   return pattern === "" ? "all topics" : `${pattern}*`;
 }
@@ -146,7 +167,7 @@ function rulesText(policy: KafkaPolicy): string {
 
 async function deletePolicy(client: QuorateClient, name: string, options: ConfirmOptions) {
   // The deletion of an unknown policy succeeds, which would hide a typing error.
-  const policy = (await client.policies.list().all()).find((one) => one.policy_name === name);
+  const policy = await findPolicy(client, name);
   if (policy === undefined)
     throw new CommandError(
       `There is no policy ${name}. \`quorate policy list\` shows all.`,

@@ -73,9 +73,18 @@ export async function runPlanBySize(client: QuorateClient, options: PlanOptions)
     toBrokerIds: options.to,
   };
   const brokerIds = receiverIds.filter((id) => sizes.logDirs.has(id));
-  const moves = await planBySize(client, sizes, { ...scope, ...limitsOf(options), brokerIds });
+  const { moves, fullIds } = await planBySize(client, sizes, {
+    ...scope,
+    ...limitsOf(options),
+    brokerIds,
+  });
   const otherIds = plan.brokers.map((one) => one.broker_id).filter((id) => !brokerIds.includes(id));
-  const warning = `No replica moves to or from ${brokerList(otherIds)}. \`quorate broker list\` shows why.`;
+  const warnings = [
+    otherIds.length > 0 &&
+      `No replica moves to or from ${brokerList(otherIds)}. \`quorate broker list\` shows why.`,
+    fullIds.length > 0 &&
+      `The limit on disk use (--max-disk-percent) keeps replicas off ${brokerList(fullIds)}, so the bytes may stay uneven.`,
+  ].filter((warning) => warning !== false);
   const { skipped_count, skipped_partitions } = plan;
   const value = {
     move_count: moves.length,
@@ -86,7 +95,7 @@ export async function runPlanBySize(client: QuorateClient, options: PlanOptions)
   };
   const lines = [
     `Partitions to change  ${grouped(moves.length)}`,
-    ...findingLines({ ...plan, warnings: otherIds.length === 0 ? [] : [warning] }),
+    ...findingLines({ ...plan, warnings }),
   ];
   const request = { goal: "rebalance", ...scopeOf(options) } as const;
   return runProposal(

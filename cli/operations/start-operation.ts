@@ -1,8 +1,10 @@
 // Checks the moves of a plan against the disks, and starts exactly these moves.
 
 import { randomUuid } from "../../client/areas/operations.ts";
+import { QuorateError } from "../../client/http/quorate-error.ts";
 import type {
   KafkaOperation,
+  PlanGoal,
   QuorateClient,
   StartOperationRequest,
 } from "../../client/quorate-client.ts";
@@ -63,9 +65,13 @@ export async function checkProposal(
   const gaps = hiddenCount > 0 ? [...sizes.gaps, hidden] : sizes.gaps;
   const check = checkDisks({ ...sizes, gaps }, moves, limitsOf(options));
   const { full_broker_ids: fullIds, unchecked } = check;
+  const otherIds =
+    fullIds.length === 0
+      ? []
+      : await otherDestinations(client, { ...proposal, sizes }, check, options);
   const lines = [
     ...diskLines(check, limitsOf(options)),
-    ...(fullIds.length === 0 ? [] : ["", fullDiskText(proposal, check, options)]),
+    ...(fullIds.length === 0 ? [] : ["", fullDiskText(proposal, check, otherIds, options)]),
     ...(unchecked.length === 0
       ? []
       : ["", `Risk ${UNKNOWN_SIZES}: The plan could fill a disk unnoticed.`, ...unchecked]),
@@ -73,25 +79,50 @@ export async function checkProposal(
   return { ...proposal, check, lines };
 }
 
+/** The brokers with room, if a plan that copies only to them fits their disks and has no further risk. Otherwise none. */
+async function otherDestinations(
+  client: QuorateClient,
+  { request, receiverIds = [], risks = [], sizes }: Proposal & { readonly sizes: ClusterSizes },
+  { brokers }: DiskCheck,
+  options: ExecuteOptions,
+): Promise<number[]> {
+  const limits = limitsOf(options);
+  const to_broker_ids = brokers
+    .filter(({ disk_percent_peak }) => (disk_percent_peak ?? 0) <= limits.maxDiskPercent)
+    .map(({ broker_id }) => broker_id)
+    .filter((id) => receiverIds.includes(id));
+  if (to_broker_ids.length === 0) return [];
+  const moves: Move[] = [];
+  try {
+    const listing = client.operations.plan({ ...(request as PlanGoal), to_broker_ids });
+    for await (const { value } of listing.pages()) {
+      if (value.risks.some(({ risk }) => !risks.includes(risk))) return [];
+      moves.push(...value.data);
+    }
+  } catch (error) {
+    // These brokers cannot reach the goal.
+    if (error instanceof QuorateError && error.status === 400) return [];
+    throw error;
+  }
+  return checkDisks(sizes, moves, limits).full_broker_ids.length === 0 ? to_broker_ids : [];
+}
+
 function fullDiskText(
-  { request, receiverIds = [] }: Proposal,
+  { request }: Proposal,
   { brokers, full_broker_ids: fullIds }: DiskCheck,
+  otherIds: readonly number[],
   options: ExecuteOptions,
 ): string {
   const { maxDiskPercent } = limitsOf(options);
   const full = brokers
     .filter(({ broker_id }) => fullIds.includes(broker_id))
     .map((one) => `broker ${one.broker_id} to ${one.disk_percent_peak}%`);
-  const others = brokers
-    .filter(({ broker_id }) => receiverIds.includes(broker_id) && !fullIds.includes(broker_id))
-    .filter(({ disk_percent_peak }) => (disk_percent_peak ?? 0) <= maxDiskPercent)
-    .map(({ broker_id }) => broker_id);
   return [
     `The plan would fill a disk of ${listed(full)}, above the limit of ${maxDiskPercent}% (--max-disk-percent).`,
     request.goal === "rebalance" && "`quorate rebalance --by size` plans within the limit.",
-    others.length > 0
-      ? `Free space there, or try a plan that copies only to the other brokers: \`--to ${others.join()}\`.`
-      : "Free space there, or choose other brokers.",
+    otherIds.length > 0
+      ? `Free space there, or copy only to the other brokers: \`--to ${otherIds.join()}\`.`
+      : "Free space there, or add a broker.",
   ]
     .filter((sentence) => sentence !== false)
     .join(" ");

@@ -16,12 +16,12 @@ interface SizeGoal extends Scope, DiskLimits {
   readonly brokerIds: readonly number[];
 }
 
-/** Like the controller's planner, it skips partitions without a leader, and those with fewer replicas than min.insync.replicas. */
+/** Like the controller's planner, it skips partitions without a leader, and those with fewer replicas than min.insync.replicas. `fullIds` are the brokers that had no room for a replica. */
 export async function planBySize(
   client: QuorateClient,
   { logDirs, backlog }: ClusterSizes,
   goal: SizeGoal,
-): Promise<Move[]> {
+): Promise<{ readonly moves: Move[]; readonly fullIds: number[] }> {
   const { racks, partitions, minIsrOf } = await readMetadata(client);
   const sized = partitions.map((partition) => {
     const { topic_name: topic, replica_ids, removing_replicas, leader_id } = partition;
@@ -30,6 +30,7 @@ export async function planBySize(
     const bytes = partitionBytes(logDirs, replica_ids, partitionName(partition)) ?? 0;
     return { bytes, replicas, isFixed: isSkipped || !isInScope(goal, topic) };
   });
+  const fullIds = new Set<number>();
   const planned = evenOutBytes({
     racks,
     brokerIds: goal.brokerIds,
@@ -37,15 +38,18 @@ export async function planBySize(
     canTake(id, arrivals) {
       if (goal.toBrokerIds?.includes(id) === false) return false;
       const use = diskUse(logDirs.get(id) ?? [], joined(arrivals, backlog.arrivals.get(id)));
-      return percentOf(use?.peak ?? 0) <= goal.maxDiskPercent;
+      const hasRoom = percentOf(use?.peak ?? 0) <= goal.maxDiskPercent;
+      if (!hasRoom) fullIds.add(id);
+      return hasRoom;
     },
   });
-  return partitions.flatMap(({ topic_name, partition_id }, index) => {
+  const moves = partitions.flatMap(({ topic_name, partition_id }, index) => {
     const from_replicas = sized[index]?.replicas ?? [];
     const to_replicas = planned[index] ?? [];
     const isSame = to_replicas.every((id) => from_replicas.includes(id));
     return isSame ? [] : { topic_name, partition_id, from_replicas, to_replicas };
   });
+  return { moves, fullIds: [...fullIds].sort((a, b) => a - b) };
 }
 
 async function readMetadata(client: QuorateClient) {

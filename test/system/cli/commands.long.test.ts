@@ -85,6 +85,12 @@ test("policies are set, listed, checked and deleted, and a topic is protected", 
   expect(await json("policy check", [2])).toMatchObject([
     { topic_name: "t", problem: "partitions=1 is below the minimum of 2" },
   ]);
+  await json("policy set p --topic t --deletion-protection");
+  expect(await run("policy set p --topic t --partitions 1..")).toMatchObject({
+    status: 64,
+    stderr: expect.stringContaining("This replaces the deletion protection of t. Add --yes"),
+  });
+  await json("policy set p --topic t --partitions 1.. --yes");
   await json("policy delete p --yes");
   expect(await run("policy delete p")).toMatchObject({ status: 66 });
   expect(await json("topic unprotect t")).toMatchObject([{ is_protected: false }]);

@@ -118,6 +118,18 @@ test("a plan does not suggest --execute if it would fill a disk", async () => {
   );
 });
 
+test("a plan that would fill a disk suggests other brokers only if the plan for them fits", async () => {
+  const { cluster, sizes } = await start({ t: [30, 10] });
+  const advice = async (percent: number) => {
+    const command = `broker decommission 11 ${sizes} --max-disk-percent ${percent}`;
+    return (await cluster.command(command)).find((line) => String(line).includes("Free space"));
+  };
+  expect(await advice(25)).toMatch(/Free space there, or add a broker\.$/);
+  expect(await cluster.command(`rebalance --by size ${sizes} --max-disk-percent 5`)).toContain(
+    "The limit on disk use (--max-disk-percent) keeps replicas off brokers 12, 13, so the bytes may stay uneven.",
+  );
+});
+
 test("a rebalance by size names a broker that it cannot use", async () => {
   const { cluster, sizes } = await start({ t: [10, 10] });
   await fence(cluster, 13);
