@@ -20,6 +20,7 @@ import {
 } from "../../../workers/gateway/http/front-headers.ts";
 import { Acceptor, type Front, type FrontOptions, TCP_OPTIONS } from "./acceptor.ts";
 import { demandToken, isAdmitted, type LocalToken } from "./local-token.ts";
+import { CompactMessage, withUnbufferedBody } from "./request-body.ts";
 
 /** `abort` closes the connection of the request. */
 export type Gateway = (request: Request, abort: () => void) => Response | Promise<Response>;
@@ -91,6 +92,7 @@ function createFrontServer(acceptor: Acceptor, { tls }: FrontOptions): Server {
   const { loginTimeoutMs } = acceptor.limits;
   const common = {
     ...TCP_OPTIONS,
+    IncomingMessage: CompactMessage,
     headersTimeout: loginTimeoutMs,
     connectionsCheckingInterval: loginTimeoutMs / 10,
     requestTimeout: REQUEST_TIMEOUT_FACTOR * loginTimeoutMs,
@@ -117,6 +119,8 @@ class Requests {
   readonly #listener = getRequestListener(
     (request, bindings) => this.#respond(request, bindings as HttpBindings),
     {
+      // For HTTP/1.0 without a Host header, which load balancers use for health checks.
+      hostname: "localhost",
       errorHandler: () => Response.json(INVALID_TARGET, { status: 400 }),
       // The library's faster Response loses changed headers when it is copied.
       overrideGlobalObjects: false,
@@ -169,7 +173,9 @@ class Requests {
     };
     outgoing.once("close", onAbandoned);
     try {
-      const response = await gateway(request, () => outgoing.destroy());
+      const response = await gateway(withUnbufferedBody(request, incoming), () =>
+        outgoing.destroy(),
+      );
       if (!outgoing.destroyed) return response;
       await response.body?.cancel();
       return new Response();

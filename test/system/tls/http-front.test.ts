@@ -1,9 +1,10 @@
 /** The front of the HTTP listener, with a function in the place of the gateway. */
 
 import { EventEmitter, once } from "node:events";
+import { IncomingMessage } from "node:http";
 import { get } from "node:https";
 import { text } from "node:stream/consumers";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import {
   type Gateway,
   type HttpFrontOptions,
@@ -100,6 +101,33 @@ test.each([100, 2100])("a body stays a body if its length is header %i", async (
     "200",
     [{ url: "/", address: "127.0.0.2", body: HIDDEN }],
   ]);
+});
+
+test("a body of single bytes that waits for the gateway does not keep an object for each", async () => {
+  const pieces: Uint8Array[] = [];
+  const mayRead = Promise.withResolvers<void>();
+  const gateway: Gateway = async ({ body }) => {
+    await mayRead.promise;
+    for await (const piece of body ?? []) pieces.push(piece);
+    return new Response();
+  };
+  const { send } = await started({ gateway });
+  const head = "POST / HTTP/1.1\r\nHost: a\r\nConnection: close\r\nTransfer-Encoding: chunked";
+  const body = "0123456789".repeat(500);
+  const push = vi.spyOn(IncomingMessage.prototype, "push");
+  onTestFinished(() => push.mockRestore());
+  const response = send(`${head}\r\n\r\n${body.replaceAll(/./g, "1\r\n$&\r\n")}0\r\n\r\n`);
+  await expect.poll(() => push.mock.lastCall?.[0]).toBeNull();
+  const { readableBuffer } = push.mock.contexts.at(-1) as { readableBuffer: unknown[] };
+  expect(readableBuffer.length).toBeLessThan(100);
+  mayRead.resolve();
+  await response;
+  expect(pieces.map(String)).toEqual([body]);
+});
+
+test("a health check without a Host header, as that of HAProxy, is served", async () => {
+  const response = await (await started()).send("GET /readyz HTTP/1.0\r\n\r\n");
+  expect(JSON.parse(response.split("\r\n\r\n")[1]!).url).toBe("http://localhost/readyz");
 });
 
 test("a request for a WebSocket is served as any other, and CONNECT is not served", async () => {
