@@ -1,5 +1,6 @@
 /** A large response that needs no token and never changes. It is encoded and compressed once, because any client can repeat its request. */
 
+import { executionContext } from "../../bindings/wait-until.ts";
 import { responseStream } from "./bodies.ts";
 import type { GatewayContext } from "./gateway-context.ts";
 
@@ -12,6 +13,7 @@ export class PublicFile {
   #bytes: Uint8Array<ArrayBuffer> | null = null;
   /** A public response is sent in small pieces, and each one waits for a turn of a busy process. */
   #compressed: Uint8Array<ArrayBuffer> | null = null;
+  #isCompressionStarted = false;
 
   /** `text` is called at the first use, because most isolates never need it. */
   constructor(text: () => string, headers: Readonly<Record<string, string>>) {
@@ -27,12 +29,24 @@ export class PublicFile {
 
   async respond(context: GatewayContext): Promise<Response> {
     const bytes = this.encode();
-    if (!acceptsGzip(context.req.raw))
+    const wantsGzip = acceptsGzip(context.req.raw);
+    // Concurrent requests get the plain bytes, because in workerd they cannot await the promise of another request.
+    if (wantsGzip && !this.#isCompressionStarted) {
+      this.#isCompressionStarted = true;
+      const compression = this.#compress(bytes);
+      executionContext.waitUntil?.(compression);
+      await compression;
+    }
+    if (!wantsGzip || this.#compressed === null)
       return new Response(inPieces(context, bytes), { headers: this.#headers });
-    this.#compressed ??= await gzip(bytes);
     const headers = { ...this.#headers, "Content-Encoding": "gzip" };
     const init = { headers, encodeBody: "manual" } as const;
     return new Response(inPieces(context, this.#compressed), init);
+  }
+
+  async #compress(bytes: Uint8Array<ArrayBuffer>): Promise<void> {
+    const stream = new Blob([bytes]).stream().pipeThrough(new CompressionStream("gzip"));
+    this.#compressed = new Uint8Array(await new Response(stream).arrayBuffer());
   }
 }
 
@@ -54,9 +68,4 @@ function acceptsGzip(request: Request): boolean {
   const accepted =
     cf?.colo === undefined ? request.headers.get("Accept-Encoding") : cf.clientAcceptEncoding;
   return String(accepted).includes("gzip");
-}
-
-async function gzip(bytes: Uint8Array<ArrayBuffer>): Promise<Uint8Array<ArrayBuffer>> {
-  const stream = new Blob([bytes]).stream().pipeThrough(new CompressionStream("gzip"));
-  return new Uint8Array(await new Response(stream).arrayBuffer());
 }

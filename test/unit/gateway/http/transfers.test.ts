@@ -124,6 +124,17 @@ test("the platform gets a response that needs no token in pieces of 4 KiB", asyn
   expect((await body?.getReader().read())?.value).toHaveLength(4096);
 });
 
+test("a burst of first requests compresses a public file once", async () => {
+  vi.useRealTimers();
+  const gateway = new LiveGateway();
+  const encoding = async () => {
+    const response = await gateway.raw("/openapi.json", { headers: { "Accept-Encoding": "gzip" } });
+    return response.headers.get("Content-Encoding");
+  };
+  expect(await Promise.all([encoding(), encoding(), encoding()])).toEqual(["gzip", null, null]);
+  expect(await encoding()).toBe("gzip");
+});
+
 test("concurrent reads of twice the share of memory wait for each other, and all complete", async () => {
   vi.useRealTimers();
   const gateway = LiveGateway.formatted();
