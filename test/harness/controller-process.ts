@@ -26,7 +26,7 @@ export interface ControllerProcess {
   restart(inspectorPort?: number): Promise<void>;
 }
 
-/** One `quorate controller`. Its signals hit both the command and its workerd processes, as a fault of the machine does. */
+/** One `quorate controller`. Its signals hit both the command and its workerd, as a fault of the machine does. */
 export class CommandProcess implements ControllerProcess {
   readonly id: number;
   readonly kafkaPort: number;
@@ -74,7 +74,7 @@ export class CommandProcess implements ControllerProcess {
     });
   }
 
-  /** The ids of the command and of its workerd processes; empty while it does not run. */
+  /** The ids of the command and of its workerd; empty while it does not run. */
   pids(): number[] {
     return this.pid === null ? [] : [this.pid, ...this.#findWorkerd()];
   }

@@ -20,7 +20,7 @@ __attribute__((constructor)) static void map_shift(int argc, char **argv) {
   for (int i = 1; i < argc; i++) {
     if (strstr(argv[i], ".capnp") == NULL) continue;
     char *folder = dirname(strdup(argv[i]));
-    // Both processes of `quorate controller` have this folder in its metadata directory.
+    // The workerd of `quorate controller` has this folder in its metadata directory.
     if (strcmp(basename(folder), "quorate") == 0) folder = dirname(folder);
     char path[PATH_MAX];
     snprintf(path, sizeof path, "%s/%s", getenv("SHIFTED_CLOCKS"), basename(folder));

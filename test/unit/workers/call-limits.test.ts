@@ -1,4 +1,4 @@
-/** The calls that a gateway in a process of its own has in flight at a controller. */
+/** The calls that the gateway of a machine has in flight at a controller. */
 
 import { setImmediate as settled } from "node:timers/promises";
 import { expect, test } from "vitest";

@@ -9,7 +9,7 @@ const ALARM_LOG = "metadata.sqlite-wal";
 const MAX_ALARM_LOG_BYTES = 32 + 1000 * 4120;
 
 export interface Usage {
-  /** The resident set of `quorate controller` and of each of its workerd processes. */
+  /** The resident set of `quorate controller` and of its workerd. */
   readonly rssBytes: readonly number[];
   /** Of all these processes, including sockets. */
   readonly openFiles: number;
