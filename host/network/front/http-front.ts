@@ -10,7 +10,8 @@ import {
 } from "node:http";
 import { createServer as createHttpsServer } from "node:https";
 import type { Socket } from "node:net";
-import { getRequestListener, type HttpBindings } from "@hono/node-server";
+import { getRequestListener, type HttpBindings, RequestError } from "@hono/node-server";
+import { networkOf } from "../../../src/base/ip-address.ts";
 import { ConnectionLimit } from "../../../src/limits/connection-limit.ts";
 import { CONNECTIONS } from "../../../src/limits/limits.ts";
 import {
@@ -35,6 +36,8 @@ export interface HttpFrontOptions extends FrontOptions {
 
 /** Node reads and keeps any number of requests that wait behind the first one of their connection. */
 const MAX_PIPELINED_REQUESTS = 4;
+/** The default of Envoy and httpd. Thousands of empty headers would occupy half a megabyte for each connection. */
+const MAX_HEADERS = 100;
 /** Longer than the usual interval of Prometheus, and than the time after which clients and proxies close idle connections. */
 const IDLE_TIMEOUT_MS = 65_000;
 /** The time for a whole request, as a multiple of that for its headers. */
@@ -74,8 +77,8 @@ export function startHttpFront(options: HttpFrontOptions): Promise<Front> {
   const limit = new ConnectionLimit<HttpConnection>(acceptor.limits.total);
   const requests = new Requests(options, acceptor.limits.total);
   const server = createFrontServer(acceptor, options);
-  // Node hides the headers beyond its default number, but still obeys their Content-Length. Their size remains limited.
-  server.maxHeadersCount = 0;
+  // Node silently drops further headers, so a request that reaches this number is refused.
+  server.maxHeadersCount = MAX_HEADERS + 1;
   server.on("request", (request, response) => {
     // The parser can still deliver a request that has arrived together with a refused certificate.
     const connection = connections.get(request.socket);
@@ -112,7 +115,7 @@ function createFrontServer(acceptor: Acceptor, { tls }: FrontOptions): Server {
 class Requests {
   readonly #options: HttpFrontOptions;
   readonly #maxAbandoned: number;
-  /** By address, the requests on which the gateway still works although their connections have closed. */
+  /** By network, the requests on which the gateway still works although their connections have closed. */
   readonly #abandoned = new Map<string, number>();
   #abandonedCount = 0;
   readonly #addresses = new WeakMap<IncomingMessage, string>();
@@ -121,7 +124,11 @@ class Requests {
     {
       // For HTTP/1.0 without a Host header, which load balancers use for health checks.
       hostname: "localhost",
-      errorHandler: () => Response.json(INVALID_TARGET, { status: 400 }),
+      errorHandler: (error) => {
+        if (error instanceof RequestError) return Response.json(INVALID_TARGET, { status: 400 });
+        this.#options.writeLine(`The gateway has failed: ${error}`);
+        return new Response(null, { status: 500 });
+      },
       // The library's faster Response loses changed headers when it is copied.
       overrideGlobalObjects: false,
     },
@@ -135,7 +142,7 @@ class Requests {
   serve(connection: HttpConnection, request: IncomingMessage, response: ServerResponse): void {
     const { socket, address } = connection;
     // The limit on connections does not bound the memory of requests that have lost theirs.
-    const isExcess = this.#abandonedCount >= this.#maxAbandoned && this.#abandoned.has(address);
+    const isExcess = this.#abandonedCount >= this.#maxAbandoned && this.#abandoned.has(networkOf(address));
     if (++connection.inFlight > MAX_PIPELINED_REQUESTS || isExcess) socket.destroy();
     if (socket.destroyed) return;
     const closed = new Promise<void>((resolve) => {
@@ -145,6 +152,10 @@ class Requests {
         resolve();
       });
     });
+    if (request.rawHeaders.length > 2 * MAX_HEADERS) {
+      response.writeHead(431, { Connection: "close" }).end();
+      return;
+    }
     const { localToken } = this.#options;
     if (localToken !== undefined && !isAdmitted(request, localToken)) {
       demandToken(response, localToken);
@@ -186,10 +197,11 @@ class Requests {
   }
 
   #countAbandoned(address: string, change: number): void {
-    const count = (this.#abandoned.get(address) ?? 0) + change;
+    const network = networkOf(address);
+    const count = (this.#abandoned.get(network) ?? 0) + change;
     this.#abandonedCount += change;
-    if (count === 0) this.#abandoned.delete(address);
-    else this.#abandoned.set(address, count);
+    if (count === 0) this.#abandoned.delete(network);
+    else this.#abandoned.set(network, count);
   }
 }
 
