@@ -126,7 +126,7 @@ class Requests {
       hostname: "localhost",
       errorHandler: (error) => {
         if (error instanceof RequestError) return Response.json(INVALID_TARGET, { status: 400 });
-        this.#options.writeLine(`The gateway has failed: ${error}`);
+        console.error("The gateway has failed:", error);
         return new Response(null, { status: 500 });
       },
       // The library's faster Response loses changed headers when it is copied.
