@@ -26,7 +26,7 @@ const DAMAGE_PLANS = DAMAGE_KINDS.map((kind): Plan => {
 });
 
 /** Short runs in which the voters change. */
-const VOTER_PLANS = [21, 25].map((i): Plan => {
+const VOTER_PLANS = [22, 26].map((i): Plan => {
   return { ...planOf(FIRST_VOTER_SEED + i), faultyEvents: 2000, totalEvents: 0 };
 });
 
