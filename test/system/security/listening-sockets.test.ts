@@ -81,7 +81,7 @@ function documented(command: string, { httpPort = 0, kafkaPort = 0 }): string[] 
 
 test.each([
   { command: "npm start", options: [], unixSockets: 1 },
-  { command: "npm start -- --processes", options: ["--processes"], unixSockets: 18 },
+  { command: "npm start -- --processes", options: ["--processes"], unixSockets: 15 },
 ])("$command listens on the documented sockets only", async ({ command, options, unixSockets }) => {
   const start = await startArguments(...options);
   const sockets = listeningSockets(await runUntil(start.args, "Press Ctrl-C"));
