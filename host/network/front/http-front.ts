@@ -142,7 +142,8 @@ class Requests {
   serve(connection: HttpConnection, request: IncomingMessage, response: ServerResponse): void {
     const { socket, address } = connection;
     // The limit on connections does not bound the memory of requests that have lost theirs.
-    const isExcess = this.#abandonedCount >= this.#maxAbandoned && this.#abandoned.has(networkOf(address));
+    const isExcess =
+      this.#abandonedCount >= this.#maxAbandoned && this.#abandoned.has(networkOf(address));
     if (++connection.inFlight > MAX_PIPELINED_REQUESTS || isExcess) socket.destroy();
     if (socket.destroyed) return;
     const closed = new Promise<void>((resolve) => {

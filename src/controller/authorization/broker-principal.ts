@@ -7,8 +7,6 @@ import { AclOperation, ResourceType } from "../../protocol/acl-vocabulary.ts";
 import type { AuthorizedAction } from "../../state/acls/authorizer.ts";
 import { INTERNAL_TOPICS } from "../../state/model/topic-name.ts";
 
-/** A broker creates these topics itself. It forwards the creation of all others with the principal of its client. */
-
 export function isBrokerPrincipal(principal: string): boolean {
   return principal.startsWith("Broker:");
 }
@@ -21,6 +19,7 @@ export function isBrokerAction({
   if (resourceType === ResourceType.CLUSTER) {
     return operation === AclOperation.CLUSTER_ACTION || operation === AclOperation.DESCRIBE;
   }
+  // A broker creates these topics itself. It forwards the creation of all others with the principal of its client.
   const isInternal = resourceType === ResourceType.TOPIC && INTERNAL_TOPICS.includes(resourceName);
   return isInternal && operation === AclOperation.CREATE;
 }

@@ -96,13 +96,16 @@ test.each([
   [100, "200", [{ url: "/", address: "127.0.0.2", body: HIDDEN }]],
   [101, "431", []],
   [2100, "431", []],
-])("a request whose length is header %i gets %s, and its body is no request", async (count, status, served) => {
-  const { send, seen } = await started();
-  const headers = `Host: a\r\nConnection: close\r\n${"a:\r\n".repeat(count - 3)}`;
-  const length = `Content-Length: ${HIDDEN.length}\r\n`;
-  const response = await send(`POST / HTTP/1.1\r\n${headers}${length}\r\n${HIDDEN}`);
-  expect([response.split(" ")[1], seen]).toEqual([status, served]);
-});
+])(
+  "a request whose length is header %i gets %s, and its body is no request",
+  async (count, status, served) => {
+    const { send, seen } = await started();
+    const headers = `Host: a\r\nConnection: close\r\n${"a:\r\n".repeat(count - 3)}`;
+    const length = `Content-Length: ${HIDDEN.length}\r\n`;
+    const response = await send(`POST / HTTP/1.1\r\n${headers}${length}\r\n${HIDDEN}`);
+    expect([response.split(" ")[1], seen]).toEqual([status, served]);
+  },
+);
 
 test("a body of single bytes that waits for the gateway does not keep an object for each", async () => {
   const pieces: Uint8Array[] = [];
