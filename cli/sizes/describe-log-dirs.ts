@@ -20,7 +20,7 @@ import {
   schema,
   string,
 } from "../../src/protocol/schema/schema.ts";
-import { type LogDir, type LogDirs, logDirOf } from "./log-dirs.ts";
+import { type LogDir, type LogDirs, logDirOf, partitionName } from "./log-dirs.ts";
 
 const API_KEY = 35;
 const TIMEOUT_MS = 30_000;
@@ -126,7 +126,7 @@ async function requestLogDirs(socket: Socket, version: number): Promise<LogDir[]
     .map(({ topics, totalBytes, usableBytes, isCordoned }) => {
       const partitions = topics.flatMap(({ name, partitions }) =>
         partitions.map(({ partitionIndex, partitionSize, isFutureKey }) => ({
-          partition: `${name}-${partitionIndex}`,
+          partition: partitionName({ topic_name: name, partition_id: partitionIndex }),
           size: Number(partitionSize),
           isFuture: isFutureKey,
         })),

@@ -40,7 +40,7 @@ import {
   route,
   UNKNOWN_TOPIC,
 } from "../routing/route.ts";
-import { POLICY_SCHEMAS, policyField } from "../schemas/policy-schemas.ts";
+import { POLICY_SCHEMAS, policyField, range } from "../schemas/policy-schemas.ts";
 import { onTopicOfPath, TOPIC } from "./topics.ts";
 
 const POLICIES = `${CLUSTER}/policies`;
@@ -98,10 +98,6 @@ const list = route({
   },
 });
 
-const range = <S extends v.GenericSchema>(end: S) => ({
-  min: v.optional(policyField("min", end)),
-  max: v.optional(policyField("max", end)),
-});
 const configBound = fields({
   name: v.pipe(
     text(249),

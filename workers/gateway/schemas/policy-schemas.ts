@@ -26,7 +26,8 @@ export function policyField<S extends v.GenericSchema>(name: keyof typeof MEANIN
   return v.pipe(schema, v.description(MEANINGS[name]));
 }
 
-const range = <S extends v.GenericSchema>(end: S) => ({
+/** The fields of a bound whose ends have this schema. */
+export const range = <S extends v.GenericSchema>(end: S) => ({
   min: v.optional(policyField("min", end)),
   max: v.optional(policyField("max", end)),
 });
