@@ -89,7 +89,16 @@ export class RequestDispatcher {
     };
     pool?.add(owner, bytes);
     this.#countHeartbeat(queued, 1);
-    scheduler.schedule(queued);
+    if (request.heartbeat !== undefined && scheduler.isAdmissionBehind) this.#postpone(queued);
+    else scheduler.schedule(queued);
+  }
+
+  /** Submits a heartbeat again when the state shows whether it is routine. In the queue it would wait for the changes of other brokers. */
+  #postpone(queued: Queued): void {
+    this.#parts.scheduler.afterAdmissionChange(() => {
+      this.#release(queued);
+      this.submit(queued.request);
+    });
   }
 
   /** Authenticates and admits a request, and executes it unless the rate of its principal delays it. */

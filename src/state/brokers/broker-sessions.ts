@@ -34,6 +34,7 @@ export interface ReadonlyBrokerSessions
     BrokerSessions,
     | "controlledShutdownOffset"
     | "hasValidSession"
+    | "isElecting"
     | "isGone"
     | "isShuttingDown"
     | "lowestActiveOffset"
@@ -75,6 +76,11 @@ export class BrokerSessions {
   /** True when the next event has to continue removals of brokers or elections. */
   get hasUnfinishedWork(): boolean {
     return !this.leaderless.isComplete || this.departures.hasWork;
+  }
+
+  /** True when the next event continues the elections for leaderless partitions. Removals of brokers come before them. */
+  get isElecting(): boolean {
+    return !this.leaderless.isComplete && !this.departures.hasWork;
   }
 
   /** Makes the session changes of a decision, and returns the decision. */

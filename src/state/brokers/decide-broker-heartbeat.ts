@@ -159,10 +159,12 @@ function transition(
 function unfence(
   broker: BrokerState,
   view: MetadataView,
-  { sessionChanges, budget, nowMs }: Draft,
+  { sessions, sessionChanges, budget, nowMs }: Draft,
 ): Transition {
-  const limits = { from: FIRST_PARTITION, budget };
-  const { records, next } = leaderlessStep(view, broker.brokerId, limits);
+  // When many brokers return, each would spend a whole event on the same first partitions, while the other heartbeats wait.
+  const { records, next } = sessions.isElecting
+    ? { records: [], next: FIRST_PARTITION }
+    : leaderlessStep(view, broker.brokerId, { from: FIRST_PARTITION, budget });
   sessionChanges.push({ kind: "unfenced", broker, electFrom: next });
   if (isAfterMassFencing(view)) sessionChanges.push({ kind: "mass-return", nowMs });
   const unfencing = registrationChange(broker, "fenced", UNFENCE);

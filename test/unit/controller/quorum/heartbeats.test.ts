@@ -51,7 +51,7 @@ function started() {
     connect: () =>
       cluster.connect(1, undefined, credentials && { ...credentials, principal: "User:broker" }),
     /** Interrupts a task until the returned function is called. */
-    occupy(lane: "client" | "read") {
+    occupy(lane: "broker" | "client" | "read") {
       let isEnded = false;
       function* run(): Steps<void> {
         while (!isEnded) yield;
@@ -255,5 +255,23 @@ describe("while the state trails the log", () => {
     expect(responses(stream)).toEqual([]);
     while (!parts.log.isApplied) work(100);
     expect(responses(stream)).toMatchObject([ACCEPTED]);
+  });
+
+  it("a heartbeat that waits for a change of permissions does not wait for the changes of other brokers", () => {
+    const { cluster, parts, broker, occupy, write, beat, work, fenced } = started();
+    const send = (body: RequestInit<"brokerHeartbeat">) =>
+      cluster.call(1, broker.writing("brokerHeartbeat", body));
+    write("createAcls", {
+      creations: [...TOPIC_ACLS, { ...CLUSTER_ACTION, principal: "User:new" }],
+    });
+    const finish = occupy("broker");
+    const replies = [send({ ...beat(), wantFence: true }), send(beat()), send(beat(102))];
+    const kinds = () => replies.map((reply) => reply()?.kind);
+    expect(kinds()).toEqual([undefined, undefined, undefined]);
+    while (!parts.log.isApplied) work(100);
+    expect(kinds()).toEqual([undefined, undefined, "written"]);
+    finish();
+    work(1000);
+    expect([kinds(), fenced()]).toEqual([["written", "written", "written"], []]);
   });
 });
