@@ -66,6 +66,12 @@ test("--only leaves one part of P10", () => {
   expect(() => partsOf("all")).toThrow("--only takes leader-changes or comparison, not all");
 });
 
+test("--states selects states of P10 by a part of their name", () => {
+  const statesOf = (text: string) => readOptions(["--states", text]).plan.stability.states;
+  expect(statesOf("100 dead")).toEqual(["half of 100 dead brokers return"]);
+  expect(() => statesOf("flood")).toThrow("names, not flood:\n  one of three brokers stops\n");
+});
+
 test("an unwritable JSON path is reported before any measurement, and no file is left there", () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-bench-json-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));

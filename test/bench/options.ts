@@ -14,6 +14,7 @@ export const USAGE = `npm run bench -- [P1 ... P14] [options]
   --sizes <n,...>   partitions at which the growing cluster is measured (1000,10000,100000,1000000)
   --topics <n,...>  topics of the clusters of P10 (30000,60000,100000)
   --only <part>     of P10 only the "leader-changes" and waits of heartbeats, or the "comparison" with Apache
+  --states <text>   of the states in which P10 counts leader changes, only those with this text in their name
   --partitions <n>  partitions of the cluster of P14 (2000000)
   --faults <f,...>  of P13 only these faults, such as crash,controllerAndBroker,lostLinks
   --json <file>     path of the JSON file (test/bench/results/<time>.json)
@@ -47,11 +48,12 @@ export function readOptions(args: readonly string[]): Options {
       topics: { type: "string" },
       partitions: { type: "string" },
       only: { type: "string" },
+      states: { type: "string" },
       faults: { type: "string" },
       json: { type: "string" },
     },
   });
-  const base = values.smoke ? SMOKE : FULL;
+  const base = withStates(values.smoke ? SMOKE : FULL, values.states);
   const time = new Date().toISOString().replaceAll(":", "-").slice(0, 19);
   return {
     cases: casesOf(positionals),
@@ -118,6 +120,16 @@ function clustersOf(
     failures: counts.map((topics) => ({ ...first, topics })),
     stability: { ...stability, topics: counts.at(-1) ?? stability.topics },
   };
+}
+
+function withStates(plan: Plan, text: string | undefined): Plan {
+  if (text === undefined) return plan;
+  const all = FULL.stability.states;
+  const states = all.filter((name) => name.includes(text));
+  if (states.length > 0) return { ...plan, stability: { ...plan.stability, states } };
+  throw new Error(
+    `--states takes a part of one of these names, not ${text}:\n  ${all.join("\n  ")}`,
+  );
 }
 
 function withoutOtherParts(part: string | undefined): Partial<Plan> {

@@ -29,10 +29,17 @@ export function treeRssMb(pid: number): number {
   return processTree(pid).reduce((sum, id) => sum + statusField(id, "VmRSS"), 0) / 1024;
 }
 
+/** The sum of the proportional set sizes. A page that several processes of the machine share is divided among them. */
+export function treePssMb(pid: number): number {
+  return (
+    processTree(pid).reduce((sum, id) => sum + statusField(id, "Pss", "smaps_rollup"), 0) / 1024
+  );
+}
+
 /** 0 if the process has ended. */
-function statusField(pid: number, name: string): number {
+function statusField(pid: number, name: string, file = "status"): number {
   try {
-    const status = readFileSync(`/proc/${pid}/status`, "utf8");
+    const status = readFileSync(`/proc/${pid}/${file}`, "utf8");
     return Number(new RegExp(`^${name}:\\s+(\\d+)`, "m").exec(status)?.[1] ?? 0);
   } catch {
     return 0;

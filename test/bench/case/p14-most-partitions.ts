@@ -8,6 +8,7 @@ import { msUntilInSync, msUntilReleased } from "../failures/stopped-broker.ts";
 import { untilLevel } from "../level.ts";
 import { type Plan, sizeName } from "../plan.ts";
 import { treeRssMb } from "../processes.ts";
+import { stabilityDuring } from "../scenarios/measure.ts";
 import type { Case } from "./case.ts";
 import { msAfterKill } from "./p1-unavailability.ts";
 import { msAfterRestart } from "./p3-restart.ts";
@@ -18,17 +19,25 @@ const PARTITIONS_PER_TOPIC = 1000;
 /** The image reads the log after each part, before a snapshot replaces it. */
 const PARTITIONS_PER_PART = 50_000;
 const TIMEOUT_MS = 300_000;
+/** The default of stock brokers. */
+const HEARTBEAT_INTERVAL_MS = 2000;
 
-type Stage = (cluster: Cluster, image: PartitionImage) => Promise<number>;
+/** The measurements, in their order and by their names. */
+type Stages = Readonly<
+  Record<string, (cluster: Cluster, image: PartitionImage) => Promise<number>>
+>;
 
-const STAGES: Readonly<Record<string, Stage>> = {
+const BROKER_STAGES: Stages = {
   "a broker stops, ms until it is released": (cluster) =>
     msUntilReleased(cluster, STOPPED, TIMEOUT_MS),
-  "it returns, ms until it is in all ISRs again": (cluster, image) =>
-    msAfterReturn(cluster, image, STOPPED),
+  "it returns, ms until it is in all ISRs again": msAfterReturn,
   "a broker crashes, ms until it is in no ISR, including its session of 9 s": msAfterCrash,
-  "the crashed broker returns, ms until it is in all ISRs again": (cluster, image) =>
-    msAfterReturn(cluster, image, CRASHED),
+};
+
+const HEARTBEAT_WAIT = "longest wait of a heartbeat meanwhile, ms";
+const LEADER_CHANGES = "leader changes of the quorum meanwhile";
+
+const CONTROLLER_STAGES: Stages = {
   "RSS of the active controller in MB": async (cluster) =>
     treeRssMb((await cluster.active()).pid ?? 0),
   "kill -9 of the active controller, ms until the next write": msAfterKill,
@@ -43,22 +52,36 @@ export const mostPartitions: Case = {
   title: "failures with two million partitions",
   isOnRequest: true,
   rows: (plan) =>
-    Object.keys(STAGES).map((stage) => ({
+    [
+      ...Object.keys(BROKER_STAGES),
+      HEARTBEAT_WAIT,
+      LEADER_CHANGES,
+      ...Object.keys(CONTROLLER_STAGES),
+    ].map((stage) => ({
       metric: metricOf(stage, plan),
       against: "apache",
       better: "less",
-      goal: { kind: "times", atLeast: 1 },
+      goal: stage === LEADER_CHANGES ? { kind: "limit", atMost: 0 } : { kind: "times", atLeast: 1 },
     })),
   apart: (withCluster, { samples, recorder, plan, round }) =>
     withCluster(async (cluster) => {
       const side = cluster.side.name;
       const image = await fill(cluster, plan.largest);
-      for (const [stage, measure] of Object.entries(STAGES)) {
-        await untilLevel(cluster.side);
-        const value = await measure(cluster, image);
+      recorder.progress(`${side} has ${sizeName(cluster.partitions)}`);
+      const add = (stage: string, value: number): void => {
         samples.add({ case: "P14", metric: metricOf(stage, plan), side, round, value, unit: "" });
         recorder.progress(`${side}, ${stage}: ${Math.round(value)}`);
-      }
+      };
+      const run = async (stages: Stages): Promise<void> => {
+        for (const [stage, measure] of Object.entries(stages)) {
+          await untilLevel(cluster.side);
+          add(stage, await measure(cluster, image));
+        }
+      };
+      const stability = await stabilityDuring(cluster.side, () => run(BROKER_STAGES));
+      add(HEARTBEAT_WAIT, stability.longestHeartbeatMs);
+      add(LEADER_CHANGES, stability.leaderChanges);
+      await run(CONTROLLER_STAGES);
     }),
 };
 
@@ -67,7 +90,7 @@ async function fill(
   { partitions, brokers }: Plan["largest"],
 ): Promise<PartitionImage> {
   for (let index = cluster.brokerIds.length; index < brokers; index++)
-    await cluster.addBroker(FIRST_BROKER_ID + index);
+    await cluster.addBroker(FIRST_BROKER_ID + index, { intervalMs: HEARTBEAT_INTERVAL_MS });
   const image = new PartitionImage(cluster.side);
   while (cluster.partitions < partitions) {
     await image.catchUp();
@@ -78,9 +101,9 @@ async function fill(
   return image;
 }
 
-async function msAfterReturn(cluster: Cluster, image: PartitionImage, id: number): Promise<number> {
-  await cluster.addBroker(id);
-  return await msUntilInSync(cluster, image, id, { timeoutMs: TIMEOUT_MS });
+async function msAfterReturn(cluster: Cluster, image: PartitionImage): Promise<number> {
+  await cluster.addBroker(STOPPED);
+  return await msUntilInSync(cluster, image, STOPPED, { timeoutMs: TIMEOUT_MS });
 }
 
 /** Watches the high watermark, because a pass over the image takes longer than the differences between the sides. */

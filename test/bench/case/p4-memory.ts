@@ -1,13 +1,14 @@
-/** P4: memory of the active controller at each cluster size. */
+/** P4: memory of the active controller when it is idle, and at each cluster size. */
 
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { Inspector } from "../../harness/inspector.ts";
 import type { Cluster } from "../../harness/side/cluster.ts";
 import { activeMember, type Member } from "../../harness/side/kafka-side.ts";
+import { waitMs } from "../../harness/wait.ts";
 import { untilLevel } from "../level.ts";
 import { sizeName } from "../plan.ts";
-import { treeRssMb } from "../processes.ts";
+import { treePssMb, treeRssMb } from "../processes.ts";
 import { warmUpAndDelete } from "../topic-load.ts";
 import type { Case, Measuring } from "./case.ts";
 
@@ -15,6 +16,9 @@ const MB = 1_048_576;
 /** Maximum size of SQLite's cache per database: the default, which workerd does not change. */
 const SQLITE_CACHE_MB = 2;
 const OBJECT_LIMIT_MB = 128;
+/** Node returns the memory of its start within this time. */
+const IDLE_MS = 45_000;
+const IDLE_METRICS = { "idle, RSS in MB": treeRssMb, "idle, PSS in MB": treePssMb };
 const rssMetric = (size: number): string => `${sizeName(size)}, RSS in MB`;
 const object = (size: number): string =>
   `${sizeName(size)}, heap, buffers and SQLite's cache in MB`;
@@ -24,6 +28,12 @@ export const memory: Case = {
   id: "P4",
   title: "memory of the active controller",
   rows: ({ sizes }) => [
+    ...Object.keys(IDLE_METRICS).map((metric) => ({
+      metric,
+      against: "apache" as const,
+      better: "less" as const,
+      goal: { kind: "times", atLeast: 1 } as const,
+    })),
     ...sizes.map((size) => ({
       metric: rssMetric(size),
       against: "apache" as const,
@@ -43,6 +53,15 @@ export const memory: Case = {
       goal: { kind: "limit", atMost: OBJECT_LIMIT_MB } as const,
     })),
   ],
+  apart: (withCluster, { samples, round, plan }) =>
+    withCluster(async (cluster) => {
+      if (!plan.smoke) await waitMs(IDLE_MS);
+      const side = cluster.side.name;
+      const { pid } = await cluster.active();
+      if (pid === null) throw new Error("The active controller does not run");
+      for (const [metric, measure] of Object.entries(IDLE_METRICS))
+        samples.add({ case: "P4", metric, side, round, value: measure(pid), unit: "MB" });
+    }),
   async atSize(cluster, size, measuring) {
     const { samples, round, plan } = measuring;
     const side = cluster.side.name;

@@ -2,6 +2,8 @@
 
 import type { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { errorName } from "../../../src/base/error-code.ts";
+import type { RequestInit } from "../../../src/protocol/apis.ts";
+import { NO_LEADER, type PartitionAt } from "../../../src/state/model/metadata-view.ts";
 import type { Cluster } from "../../harness/side/cluster.ts";
 import type { PartitionImage } from "../../harness/side/partition-image.ts";
 import { waitMs, withTimeout } from "../../harness/wait.ts";
@@ -57,29 +59,25 @@ export async function msUntilInSync(
   { timeoutMs, maxPartitions }: { readonly timeoutMs: number; readonly maxPartitions?: number },
 ): Promise<number> {
   await image.catchUp();
-  const leaders = cluster.brokerIds.filter((id) => id !== brokerId);
+  // Brokers know their own partitions, so the search of the image is not measured.
+  let requests = isrRequests(cluster, image, brokerId, maxPartitions);
   const startMs = performance.now();
-  await Promise.all(
-    leaders.map(async (leader) => {
-      for (;;) {
-        const all = isrRequest(cluster, image, leader, brokerId);
-        const request = { ...all, topics: all.topics.slice(0, maxPartitions) };
-        if (request.topics.length === 0) return;
-        const refused = await alterPartition(cluster, request);
-        if (refused === null) return;
-        if (performance.now() - startMs > timeoutMs) throw new Error(`AlterPartition: ${refused}`);
-        await waitMs(RETRY_MS);
-        await image.catchUp();
-      }
-    }),
-  );
-  return performance.now() - startMs;
+  for (;;) {
+    const errors = await Promise.all(requests.map((request) => alterPartition(cluster, request)));
+    const refused = errors.find((error) => error !== null);
+    const elapsedMs = performance.now() - startMs;
+    if (refused === undefined) return elapsedMs;
+    if (elapsedMs > timeoutMs) throw new Error(`AlterPartition: ${refused}`);
+    await waitMs(RETRY_MS);
+    await image.catchUp();
+    requests = isrRequests(cluster, image, brokerId, maxPartitions);
+  }
 }
 
 /** Returns the first error, or null. */
 async function alterPartition(
   cluster: Cluster,
-  request: ReturnType<typeof isrRequest>,
+  request: RequestInit<"alterPartition">,
 ): Promise<string | null> {
   const client = await cluster.connect();
   try {
@@ -94,16 +92,33 @@ async function alterPartition(
   }
 }
 
-function isrRequest(cluster: Cluster, image: PartitionImage, leader: number, added: number) {
-  const topics = [...image.partitions()]
-    .filter(({ partition }) => partition.leader === leader && partition.replicas.includes(added))
-    .filter(({ partition }) => !partition.isr.includes(added))
-    .map(({ topicId, partitionIndex, partition: { isr, leaderEpoch, partitionEpoch } }) => {
-      const newIsrWithEpochs = [...isr, added].map((brokerId) => {
-        return { brokerId, brokerEpoch: cluster.broker(brokerId).epoch };
-      });
-      const partitions = [{ partitionIndex, leaderEpoch, partitionEpoch, newIsrWithEpochs }];
-      return { topicId, partitions };
-    });
-  return { brokerId: leader, brokerEpoch: cluster.broker(leader).epoch, topics };
+/** One request for each leader of a partition whose ISR lacks `addedId`. */
+function isrRequests(
+  cluster: Cluster,
+  image: PartitionImage,
+  addedId: number,
+  maxPartitions: number | undefined,
+): RequestInit<"alterPartition">[] {
+  const lacking = [...image.partitions()].filter(
+    ({ partition: { leader, replicas, isr } }) =>
+      leader !== NO_LEADER && replicas.includes(addedId) && !isr.includes(addedId),
+  );
+  const withEpoch = (brokerId: number) => ({
+    brokerId,
+    brokerEpoch: cluster.broker(brokerId).epoch,
+  });
+  const changeOf = ({ partitionIndex, partition }: PartitionAt) => ({
+    partitionIndex,
+    leaderEpoch: partition.leaderEpoch,
+    partitionEpoch: partition.partitionEpoch,
+    newIsrWithEpochs: [...partition.isr, addedId].map(withEpoch),
+  });
+  return [...Map.groupBy(lacking, (at) => at.partition.leader)].map(([leader, led]) => {
+    const byTopic = Map.groupBy(led.slice(0, maxPartitions), (at) => at.topicId);
+    const topics = [...byTopic].map(([topicId, all]) => ({
+      topicId,
+      partitions: all.map(changeOf),
+    }));
+    return { ...withEpoch(leader), topics };
+  });
 }

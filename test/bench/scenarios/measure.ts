@@ -2,7 +2,7 @@
 
 import { once } from "node:events";
 import { Worker } from "node:worker_threads";
-import { leaderOf } from "../../harness/side/kafka-side.ts";
+import { type KafkaSide, leaderOf } from "../../harness/side/kafka-side.ts";
 import { BROKER_STATES } from "./broker-states.ts";
 import { CONTROLLER_STATES } from "./controller-states.ts";
 import { LargeQuorum, type QuorumState } from "./large-quorum.ts";
@@ -27,23 +27,35 @@ interface Stability {
 /** Brings a new quorum into a state, and measures until the log stops growing. */
 export async function stabilityIn(state: QuorumState, topics: number): Promise<Stability> {
   const quorum = await LargeQuorum.start(topics, state);
-  const { side, cluster } = quorum;
-  let probe: Worker | undefined;
   try {
     if (state.isEmpty !== true) await quorum.createTopics();
     await state.prepare?.(quorum);
-    const ports = side.members.map(({ port }) => port);
-    const workerData: ProbeTarget = { clusterId: side.clusterId, ports };
-    probe = new Worker(new URL("probe-thread.ts", import.meta.url), { workerData });
+    return await stabilityDuring(quorum.side, async () => {
+      await state.happens(quorum);
+      await quorum.untilQuiet();
+    });
+  } finally {
+    await quorum.cluster.close();
+  }
+}
+
+/** Measures a quorum of either kind until `work` has ended. */
+export async function stabilityDuring(
+  side: KafkaSide,
+  work: () => Promise<void>,
+): Promise<Stability> {
+  const ports = side.members.map(({ port }) => port);
+  const workerData: ProbeTarget = { clusterId: side.clusterId, ports };
+  const probe = new Worker(new URL("probe-thread.ts", import.meta.url), { workerData });
+  try {
     await once(probe, "message");
     const { epoch } = await leaderOf(side);
-    await state.happens(quorum);
-    await quorum.untilQuiet();
+    await work();
     const leaderChanges = (await leaderOf(side)).epoch - epoch;
     probe.postMessage(null);
     const [longestHeartbeatMs] = (await once(probe, "message")) as [number];
     return { leaderChanges, longestHeartbeatMs };
   } finally {
-    await Promise.all([probe?.terminate(), cluster.close()]);
+    await probe.terminate();
   }
 }
