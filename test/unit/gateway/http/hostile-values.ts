@@ -80,6 +80,9 @@ export function withLists(example: Example): unknown {
   if (example.operationId === "createTopic") {
     return { ...(example.body as object), configs: [{ name: "retention.ms", value: "1" }] };
   }
+  if (example.operationId === "setPolicy") {
+    return { ...(example.body as object), partitions: { max: 100 } };
+  }
   if (example.operationId === "startOperation") {
     return {
       goal: "assignments",
