@@ -103,7 +103,8 @@ class BenchmarkRun {
       for (const name of this.#kafkaSides()) {
         this.#recorder.progress(`${one.id}: ${name}`);
         await this.#recorder.attempt(`${one.id}, ${name}`, async () => {
-          const withCluster: WithCluster = (use) => this.#withCluster(name, plan.apacheHeapMb, use);
+          const withCluster: WithCluster = (use, heapMb = plan.apacheHeapMb) =>
+            this.#withCluster(name, heapMb, use);
           await one.apart?.(withCluster, this.#measuring(0));
         });
       }

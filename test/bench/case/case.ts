@@ -65,7 +65,11 @@ export interface Case {
   grown?(cluster: Cluster, growth: Growth, measuring: Measuring): void;
 }
 
-export type WithCluster = (use: (cluster: Cluster) => Promise<void>) => Promise<void>;
+/** `heapMb` is the maximum heap of an Apache controller, by default that of the plan. */
+export type WithCluster = (
+  use: (cluster: Cluster) => Promise<void>,
+  heapMb?: number,
+) => Promise<void>;
 
 interface Growth {
   readonly size: number;

@@ -34,7 +34,7 @@ const BROKER_STAGES: Stages = {
   "a broker crashes, ms until it is in no ISR, including its session of 9 s": msAfterCrash,
 };
 
-const HEARTBEAT_WAIT = "longest wait of a heartbeat meanwhile, ms";
+const HEARTBEAT_WAIT = "longest wait of a routine heartbeat meanwhile, ms";
 const LEADER_CHANGES = "leader changes of the quorum meanwhile";
 
 const CONTROLLER_STAGES: Stages = {
@@ -77,6 +77,7 @@ export const mostPartitions: Case = {
           await untilLevel(cluster.side);
           add(stage, await measure(cluster, image));
         }
+        await untilLevel(cluster.side);
       };
       const stability = await stabilityDuring(cluster.side, () => run(BROKER_STAGES));
       add(HEARTBEAT_WAIT, stability.longestHeartbeatMs);
@@ -106,24 +107,34 @@ async function msAfterReturn(cluster: Cluster, image: PartitionImage): Promise<n
   return await msUntilInSync(cluster, image, STOPPED, { timeoutMs: TIMEOUT_MS });
 }
 
-/** Watches the high watermark, because a pass over the image takes longer than the differences between the sides. */
+/**
+ * Watches the high watermark, because a pass over the image takes longer than the differences between the sides. Periodic
+ * elections advance it too, so the image has to confirm the end.
+ */
 async function msAfterCrash(cluster: Cluster, image: PartitionImage): Promise<number> {
-  await image.catchUp();
-  let changes = 0;
-  for (const { partition } of image.partitions()) if (partition.isr.includes(CRASHED)) changes += 1;
+  const countIsrs = async (): Promise<number> => {
+    await image.catchUp();
+    let count = 0;
+    for (const { partition } of image.partitions()) if (partition.isr.includes(CRASHED)) count += 1;
+    return count;
+  };
+  let changes = await countIsrs();
+  const broker = cluster.broker(CRASHED);
+  await broker.stop();
+  await broker.sendHeartbeat();
+  const startMs = performance.now();
   const client = await cluster.connect();
   try {
-    const highWatermark = async () => Number((await describeQuorum(client))?.highWatermark);
-    const endOffset = (await highWatermark()) + changes;
-    const broker = cluster.broker(CRASHED);
-    await broker.stop();
-    await broker.sendHeartbeat();
-    const startMs = performance.now();
-    while ((await highWatermark()) < endOffset) {
-      if (performance.now() - startMs > TIMEOUT_MS) throw new Error("The broker is not fenced");
-      await waitMs(10);
+    let elapsedMs = 0;
+    for (; changes > 0; changes = await countIsrs()) {
+      const endOffset = image.endOffset + changes;
+      while (Number((await describeQuorum(client))?.highWatermark) < endOffset) {
+        if (performance.now() - startMs > TIMEOUT_MS) throw new Error("The broker is not fenced");
+        await waitMs(10);
+      }
+      elapsedMs = performance.now() - startMs;
     }
-    return performance.now() - startMs;
+    return elapsedMs;
   } finally {
     client.close();
   }

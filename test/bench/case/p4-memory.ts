@@ -9,6 +9,7 @@ import { waitMs } from "../../harness/wait.ts";
 import { untilLevel } from "../level.ts";
 import { sizeName } from "../plan.ts";
 import { treePssMb, treeRssMb } from "../processes.ts";
+import { SMALL_HEAP_MB } from "../side/apache-side.ts";
 import { warmUpAndDelete } from "../topic-load.ts";
 import type { Case, Measuring } from "./case.ts";
 
@@ -18,7 +19,9 @@ const SQLITE_CACHE_MB = 2;
 const OBJECT_LIMIT_MB = 128;
 /** Node returns the memory of its start within this time. */
 const IDLE_MS = 45_000;
-const IDLE_METRICS = { "idle, RSS in MB": treeRssMb, "idle, PSS in MB": treePssMb };
+const IDLE_RSS = "idle, RSS in MB";
+/** PSS has no goal: it divides the code among the three controllers, which normally do not share a machine. */
+const IDLE_METRICS = { [IDLE_RSS]: treeRssMb, "idle, PSS in MB": treePssMb };
 const rssMetric = (size: number): string => `${sizeName(size)}, RSS in MB`;
 const object = (size: number): string =>
   `${sizeName(size)}, heap, buffers and SQLite's cache in MB`;
@@ -32,7 +35,7 @@ export const memory: Case = {
       metric,
       against: "apache" as const,
       better: "less" as const,
-      goal: { kind: "times", atLeast: 1 } as const,
+      goal: metric === IDLE_RSS ? ({ kind: "times", atLeast: 1 } as const) : null,
     })),
     ...sizes.map((size) => ({
       metric: rssMetric(size),
@@ -61,7 +64,7 @@ export const memory: Case = {
       if (pid === null) throw new Error("The active controller does not run");
       for (const [metric, measure] of Object.entries(IDLE_METRICS))
         samples.add({ case: "P4", metric, side, round, value: measure(pid), unit: "MB" });
-    }),
+    }, SMALL_HEAP_MB),
   async atSize(cluster, size, measuring) {
     const { samples, round, plan } = measuring;
     const side = cluster.side.name;

@@ -39,6 +39,11 @@ export class PartitionImage {
     this.#side = side;
   }
 
+  /** The end (exclusive) of the records that it has read. */
+  get endOffset(): number {
+    return this.#nextOffset;
+  }
+
   partitions(): Iterable<PartitionAt> {
     return this.#partitions.values();
   }
