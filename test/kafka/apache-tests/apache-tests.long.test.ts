@@ -49,7 +49,8 @@ test.concurrent.for(CLASSES)(
     for await (const { method, variant, error, output, hasCluster } of cases) {
       if (hasCluster) clusterCount += 1;
       const reason = known[method];
-      if (error === null ? reason === undefined : reason?.error.test(error)) continue;
+      const mayPass = reason === undefined || reason.isOccasional === true;
+      if (error === null ? mayPass : reason?.error.test(error)) continue;
       unexpected.push(`${method} ${variant}: ${error ?? "passes, but is a known failure"}`);
       process.stderr.write(output);
     }
