@@ -13,6 +13,8 @@ const EARLY_MS = 3000;
 /** An election, a heartbeat of each other broker, and the removal. Below the session that the next controller grants. */
 const FAILOVER_MS = 8000;
 const PROXY_DOWN_MS = 1500;
+/** MIGRATING and UNASSIGNED of KIP-858. */
+const DIRECTORIES_OF_ALL = ["AAAAAAAAAAAAAAAAAAAAAA", "AAAAAAAAAAAAAAAAAAAAAQ"];
 const OWN_PORTS = [PORTS.clients, PORTS.replication];
 
 /** A run has about half of these. */
@@ -163,7 +165,9 @@ function crashWithoutFencing(world: World, broker: Broker, when: string): void {
 
 function crashWithController(world: World, broker: Broker): void {
   const { leader } = world;
-  if (leader == null || world.plan.controllers < 3) return;
+  // A controller that has lost its disk no longer votes.
+  const voters = world.hosts.filter((host) => host.instance?.node.parts?.replica.isVoter === true);
+  if (leader == null || voters.length - 1 <= world.plan.controllers / 2) return;
   crashOne(world, broker, () => {
     leader.crash("crashes with a broker");
     leader.restartAfter(FAILOVER_MS);
@@ -192,10 +196,21 @@ function crashOne(world: World, broker: Broker, crashController?: () => void): v
     world.stop("no-partition-offline-early", `a partition of broker ${id} has lost its leader`);
   const kept = partitionsOf(world, broker).filter(({ isr }) => isr.includes(id));
   const isFenced = viewOf(world).broker(id)?.fenced === true;
-  if (kept.some(({ isr }) => isr.length > 1) || (kept.length === 0 && !isFenced))
+  const hasSuccessor = (partition: PartitionState): boolean =>
+    partition.isr.some((other) => other !== id && isOnline(viewOf(world), partition, other));
+  if (kept.some(hasSuccessor) || (kept.length === 0 && !isFenced))
     world.stop("crash-is-detected", `broker ${id} is in service ${withinMs} ms after its crash`);
   world.coverage.count(`fencing: ${isFenced ? "early" : "deferred"}`);
   broker.start();
+}
+
+/** False for a replica in a directory that its broker does not have. Such a replica cannot lead, even if it is in the ISR. */
+function isOnline(view: MetadataView, partition: PartitionState, brokerId: number): boolean {
+  const directory = partition.directories[partition.replicas.indexOf(brokerId)] ?? "";
+  const logDirs = view.broker(brokerId)?.logDirs ?? [];
+  return (
+    logDirs.length === 0 || logDirs.includes(directory) || DIRECTORIES_OF_ALL.includes(directory)
+  );
 }
 
 function cutAllLinks(world: World): void {
