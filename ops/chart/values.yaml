@@ -70,7 +70,7 @@ nodeSelector: {}
 tolerations: []
 priorityClassName: ""
 podAnnotations: {}
-# An idle controller uses about 220 MB of memory, and up to 500 MB after heavy load.
+# An idle controller uses about 225 MB of memory, and up to 500 MB after heavy load.
 resources:
   requests: { cpu: 250m, memory: 1Gi }
 # On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
