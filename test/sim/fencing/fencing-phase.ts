@@ -3,6 +3,7 @@
 import { ROUTINE_MS } from "../../../src/state/brokers/listener-history.ts";
 import type { MetadataView, PartitionState } from "../../../src/state/model/metadata-view.ts";
 import { type Broker, PORTS } from "../clients/broker.ts";
+import { UNKNOWN_DIRS } from "../world/replica-disks.ts";
 import type { World } from "../world/world.ts";
 import { HOLD_MS } from "./fencing-plan.ts";
 
@@ -13,8 +14,6 @@ const EARLY_MS = 3000;
 /** An election, a heartbeat of each other broker, and the removal. Below the session that the next controller grants. */
 const FAILOVER_MS = 8000;
 const PROXY_DOWN_MS = 1500;
-/** MIGRATING and UNASSIGNED of KIP-858. */
-const DIRECTORIES_OF_ALL = ["AAAAAAAAAAAAAAAAAAAAAA", "AAAAAAAAAAAAAAAAAAAAAQ"];
 const OWN_PORTS = [PORTS.clients, PORTS.replication];
 
 /** A run has about half of these. */
@@ -208,9 +207,7 @@ function crashOne(world: World, broker: Broker, crashController?: () => void): v
 function isOnline(view: MetadataView, partition: PartitionState, brokerId: number): boolean {
   const directory = partition.directories[partition.replicas.indexOf(brokerId)] ?? "";
   const logDirs = view.broker(brokerId)?.logDirs ?? [];
-  return (
-    logDirs.length === 0 || logDirs.includes(directory) || DIRECTORIES_OF_ALL.includes(directory)
-  );
+  return logDirs.length === 0 || logDirs.includes(directory) || UNKNOWN_DIRS.includes(directory);
 }
 
 function cutAllLinks(world: World): void {

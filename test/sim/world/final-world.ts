@@ -16,10 +16,8 @@ import { wrongIndexes } from "./compare-indexes.ts";
 import { wrongSnapshots } from "./compare-snapshots.ts";
 import type { ControllerHost } from "./controller-host.ts";
 import type { FinalLeader, FinalPartition, FinalReplica, FinalWorld } from "./observation.ts";
+import { UNKNOWN_DIRS } from "./replica-disks.ts";
 import type { World } from "./world.ts";
-
-/** DirectoryId.UNASSIGNED and DirectoryId.LOST (KIP-858). */
-const RESERVED_DIRS = ["AAAAAAAAAAAAAAAAAAAAAQ", "AAAAAAAAAAAAAAAAAAAAAA"];
 
 export function finalWorld(world: World): FinalWorld {
   readAllState(world);
@@ -158,7 +156,7 @@ function partitionsOf(view: MetadataReader): FinalPartition[] {
         const broker = view.broker(replica);
         if (broker === null || broker.fenced || broker.inControlledShutdown) return false;
         const directory = directories[i] ?? "";
-        return RESERVED_DIRS.includes(directory) || broker.logDirs.includes(directory);
+        return UNKNOWN_DIRS.includes(directory) || broker.logDirs.includes(directory);
       });
       const epochs = { leaderEpoch, partitionEpoch };
       partitions.push({ topicId, partitionIndex, leader, ...epochs, isr, elr, replicas, able });

@@ -41,7 +41,8 @@ export interface Election extends Standing {
   readonly online: readonly number[];
 }
 
-const UNKNOWN_DIRS = ["AAAAAAAAAAAAAAAAAAAAAA", "AAAAAAAAAAAAAAAAAAAAAQ"];
+/** DirectoryId.MIGRATING and DirectoryId.UNASSIGNED (KIP-858). They count as online at every broker. */
+export const UNKNOWN_DIRS = ["AAAAAAAAAAAAAAAAAAAAAA", "AAAAAAAAAAAAAAAAAAAAAQ"];
 const NO_CHANGE = -2;
 
 export class ReplicaDisks {
