@@ -40,21 +40,11 @@ export function causeRecord(cause: BatchCause): CauseRecord {
   return { type: "noOp", version: 0, data: {}, cause };
 }
 
-/** A property for a record that many kinds of decisions can contain. It is not encoded. */
-export function impliedCause(cause: BatchCause): object {
-  return { impliedCause: cause };
-}
-
-/**
- * The decision with its cause as the last record; by default with the cause that one of its records implies. A decision without
- * records or without a cause stays as it is.
- */
+/** The decision with its cause as the last record. A decision without records or without a cause stays as it is. */
 export function withCause<D extends { readonly records: readonly object[] }>(
   decision: D,
-  given: BatchCause | undefined,
+  cause: BatchCause | undefined,
 ): D {
-  const records: readonly { readonly impliedCause?: BatchCause }[] = decision.records;
-  const cause = given ?? records.find((record) => record.impliedCause)?.impliedCause;
   if (cause === undefined || decision.records.length === 0) return decision;
   return { ...decision, records: [...decision.records, causeRecord(cause)] };
 }

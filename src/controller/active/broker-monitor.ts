@@ -116,7 +116,8 @@ export class BrokerMonitor {
     const fencing = gone ? decideFenceGoneBroker(view, gone, context) : this.#check(view, context);
     const decision: Pick<Decision<null>, "records" | "cause"> | null =
       this.#sessions.apply(fencing ?? decideNextDeparture(view, context)) ??
-      this.#sessions.leaderless.step(view, budget);
+      this.#sessions.leaderless.step(view, budget) ??
+      this.#sessions.awaitingSurvivor.step(view, budget);
     if (decision === null) return;
     pipeline.append(withCause({ records: decision.records, atomic: false }, decision.cause));
   }

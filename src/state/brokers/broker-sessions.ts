@@ -53,6 +53,8 @@ export class BrokerSessions {
   readonly departures = new BrokerDepartures();
   /** The leaderless partitions that still need an election, because a broker has become active. */
   readonly leaderless = new LeaderlessSearch();
+  /** The partitions that need an election because their last survivor may have been on a broker that is now unregistered. */
+  readonly awaitingSurvivor = new LeaderlessSearch("awaiting-survivor");
   readonly events = new BrokerEvents();
   /** When a broker has last returned from a mass fencing; null once the preferred leaders are no longer awaited. */
   massReturnMs: number | null = null;
@@ -75,7 +77,9 @@ export class BrokerSessions {
 
   /** True when the next event has to continue removals of brokers or elections. */
   get hasUnfinishedWork(): boolean {
-    return !this.leaderless.isComplete || this.departures.hasWork;
+    return (
+      !this.leaderless.isComplete || !this.awaitingSurvivor.isComplete || this.departures.hasWork
+    );
   }
 
   /** True when the next event continues the elections for leaderless partitions. Removals of brokers come before them. */
@@ -241,6 +245,9 @@ export class BrokerSessions {
       case "unfenced":
         this.leaderless.restart(change.electFrom);
         this.events.onUnfenced(change.broker);
+        break;
+      case "unregistered":
+        this.awaitingSurvivor.restart(FIRST_PARTITION);
         break;
       case "mass-return":
         this.massReturnMs = change.nowMs;

@@ -45,7 +45,8 @@ export function* decideUnregisterBroker(
         { type: "unregisterBroker", version: 0, data } as const,
         ...releaseRecords(view, brokerId),
       ];
-      return { records: all, sessionChanges: ending, atomic: false, response: {} };
+      const sessionChanges = [...ending, { kind: "unregistered" } as const];
+      return { records: all, sessionChanges, atomic: false, response: {} };
     }
     const isFirst = departure === null;
     departure ??= { brokerId, epoch, purpose: "unregister", removal, next };

@@ -35,13 +35,6 @@ export function ranked(partition: PartitionState, replicas = partition.replicas)
   return replicas.toSorted((a, b) => rankOf(partition, b) - rankOf(partition, a));
 }
 
-/** The survivors that left the ISR last, in one change. If that is unknown, only the first survivor in the ranking. */
-export function bestSurvivors(partition: PartitionState, replicas = partition.replicas): number[] {
-  const survivors = ranked(partition, replicas).filter((id) => !isEmptied(partition, id));
-  const rank = rankOf(partition, survivors[0] ?? NO_LEADER);
-  return survivors.filter((id, i) => i === 0 || (rank > 0 && rankOf(partition, id) === rank));
-}
-
 /** The replicas that can lead without an unclean election: the ISR, else the ELR, else the last known leader (KIP-966). */
 export function eligibleReplicas({
   replicas,
@@ -53,7 +46,10 @@ export function eligibleReplicas({
   return eligible.filter((id) => replicas.includes(id));
 }
 
-/** True when the partition is offline although Apache could elect a replica, because that one is emptied and another is not. */
+/**
+ * True when the partition is offline, an eligible replica is emptied, and another replica is not. An index stores this, so it
+ * cannot depend on which brokers are registered. It includes every partition that the veto keeps offline.
+ */
 export function awaitsSurvivor(partition: PartitionState): boolean {
   if (partition.leader !== NO_LEADER || partition.history === undefined) return false;
   const isLost = (id: number) => isEmptied(partition, id);

@@ -112,6 +112,9 @@ function follow(progress: Progress, move: ActiveMove): void {
     const original = { replicas: move.from, addingReplicas: [], removingReplicas: [] };
     change(progress, partition, { topicId, partitionIndex, ...original }, "online");
   } else {
+    // An unclean election of the only new replica leaves its reassignment pending, and no change of the ISR follows.
+    if (isSameList(move.to, [partition.leader]))
+      change(progress, partition, { topicId, partitionIndex }, "online");
     moves.push(move);
     slots.add(partition);
   }

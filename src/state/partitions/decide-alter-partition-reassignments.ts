@@ -12,6 +12,7 @@ import {
   responseOnly,
 } from "../model/decision.ts";
 import type { MetadataView, PartitionState, TopicState } from "../model/metadata-view.ts";
+import { isEmptied } from "../model/survivors.ts";
 import { quotedTopicName } from "../model/topic-name.ts";
 import type { PolicyGuard } from "../model/topic-policy.ts";
 import { type PartitionChange, partitionChange } from "./partition-change.ts";
@@ -178,7 +179,10 @@ function cancel(
   if (!isReassigning(partition)) return new Refusal(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS);
   const errorCode = ErrorCode.INVALID_REPLICA_ASSIGNMENT;
   const changeRules = rules.changeRules(topicId, partition);
-  const revert = reassignmentRevert(partition, changeRules.ranking);
+  const revert = reassignmentRevert(
+    partition,
+    (id) => changeRules.veto !== undefined && isEmptied(partition, id),
+  );
   if (revert === null) {
     const message = "Invalid replica assignment: addingReplicas contains all replicas.";
     return new Refusal(errorCode, message);

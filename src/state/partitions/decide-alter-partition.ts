@@ -87,6 +87,7 @@ function alter(
       topicId,
       partitionIndex,
       isr: members.map((member) => member.brokerId),
+      isReportedByLeader: true,
       leaderRecoveryState: requested.leaderRecoveryState,
     },
     alteration.rules.changeRules(topicId, partition),

@@ -6,18 +6,11 @@ import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { MetadataVersion } from "../features/metadata-version.ts";
 import { type Decision, responseOnly } from "../model/decision.ts";
-import {
-  type BrokerState,
-  type MetadataView,
-  NO_LEADER,
-  type PartitionAt,
-} from "../model/metadata-view.ts";
-import { electsSurvivors, isEmptied } from "../model/survivors.ts";
+import type { BrokerState, MetadataView, PartitionAt } from "../model/metadata-view.ts";
 import { recordsForLostReplicas } from "./broker-removal.ts";
 import { isDirectoryOf, LOST_DIR } from "./leader-election.ts";
 import { partitionAfter } from "./partition-after.ts";
 import { partitionChange } from "./partition-change.ts";
-import { historyAfter } from "./replica-history.ts";
 import { TopicRuleCache } from "./topic-rules.ts";
 
 /**
@@ -86,27 +79,18 @@ function assign(assignment: Assignment, dir: Uuid, topicId: Uuid, partitionIndex
     partition.replicas[i] === brokerId ? dir : known,
   );
   // A replica that returns from a failed directory can lead again at once.
-  const moved = { ...partition, directories };
-  // Without a leader, because a leader never counts as emptied, and this election decides whether it stays one.
-  const history = historyAfter(partition, { ...moved, leader: NO_LEADER }, () => broker);
-  const judged = isOnline ? { ...moved, history } : partition;
-  // A registration that keeps its incarnation id removes the broker from no ISR.
-  const leavesIsr =
-    electsSurvivors(view.node) && isEmptied(judged, brokerId) && partition.isr.length > 1;
-  const removal = leavesIsr && {
-    isr: partition.isr.filter((id) => id !== brokerId),
-    uncleanShutdown: [brokerId],
-  };
+  const judged = isOnline ? { ...partition, directories } : partition;
   const record = partitionChange(
     partition,
-    { topicId, partitionIndex, directories, ...removal },
+    { topicId, partitionIndex, directories },
     { ...rules.changeRules(topicId, judged), mode: "online" },
   );
   if (record !== null) assignment.records.push(record);
   if (!isOnline) {
     // The next record is based on the partition after this one, which may have cleared the ELR or completed a
     // reassignment.
-    const after = record === null ? partition : partitionAfter(partition, record.data);
+    const after =
+      record === null ? partition : partitionAfter(partition, record.data, (id) => view.broker(id));
     assignment.lost.set(`${topicId}-${partitionIndex}`, {
       topicId,
       partitionIndex,

@@ -9,7 +9,7 @@ import {
   type PartitionState,
   type ViewCache,
 } from "../model/metadata-view.ts";
-import { bestSurvivors, eligibleReplicas, isEmptied, ranked } from "../model/survivors.ts";
+import type { Veto } from "./emptied-veto.ts";
 
 /**
  * `preferred` elects the first replica if it is eligible; `online` keeps an eligible leader; `unclean` accepts any active
@@ -34,8 +34,7 @@ interface Election {
   isAcceptable(replica: number): boolean;
   /** These brokers lead only if no other replica is eligible. */
   readonly lastResortIds: readonly number[];
-  /** The partition whose history ranks the replicas. Undefined for Apache's rules. */
-  readonly ranking: PartitionState | undefined;
+  readonly veto: Veto;
 }
 
 interface Elected {
@@ -43,59 +42,39 @@ interface Elected {
   readonly leader: number;
   /** True when the leader may lack committed messages. */
   readonly unclean: boolean;
-  /** True when a survivor is elected in place of an emptied replica. */
-  readonly replacesEmptied?: boolean;
 }
 
-/** An emptied replica does not lead while a survivor exists, because the survivor would truncate its log to that of the leader. */
+/** Kafka's election among the replicas that are not vetoed: an eligible one, else the last known leader, else any. */
 export function electLeader(election: Election): Elected {
-  const { ranking, replicas } = election;
-  const elected = electAmongAcceptable(election);
-  if (ranking === undefined || !isEmptied(ranking, elected.leader)) return elected;
-  const best = bestSurvivors(ranking, replicas);
-  if (best.length === 0) return elected;
-  const isSurvivor = (id: number) => !isEmptied(ranking, id);
-  const isAcceptable = (id: number) => isSurvivor(id) && election.isAcceptable(id);
-  const other = electAmongAcceptable({ ...election, isAcceptable });
-  // An eligible survivor has all committed messages, so it is worth waiting for.
-  if (other.leader !== NO_LEADER || eligibleReplicas(election).some(isSurvivor)) return other;
-  // A survivor that left the ISR earlier would make the best ones truncate.
-  const leader = best.find(isAcceptable);
-  return leader === undefined ? other : { leader, unclean: true, replacesEmptied: true };
+  const { mode, replicas, isAcceptable, veto } = election;
+  const canLead = (id: number) => !veto.replicas.includes(id) && isAcceptable(id);
+  const eligible = eligibleLeader(election, canLead);
+  if (eligible !== undefined) return { leader: eligible, unclean: false };
+  const leader =
+    lastKnownLeader(election, canLead) ??
+    veto.substitutes.find(canLead) ??
+    (mode === "unclean" ? replicas.find(canLead) : undefined);
+  return { leader: leader ?? NO_LEADER, unclean: leader !== undefined };
 }
 
-function electAmongAcceptable(election: Election): Elected {
-  const clean = electWithLastResort(election);
-  if (clean !== NO_LEADER) return { leader: clean, unclean: false };
-  const { mode, replicas, isr, elr, lastKnownElr, elrEnabled, isAcceptable, ranking } = election;
-  if (elrEnabled && isr.length === 0 && elr.length === 0) {
-    const [lastKnown] = lastKnownElr;
-    if (lastKnown !== undefined && lastKnownElr.length === 1 && isAcceptable(lastKnown)) {
-      return { leader: lastKnown, unclean: true };
-    }
-  }
-  if (mode !== "unclean") return { leader: NO_LEADER, unclean: false };
-  const candidates = ranking === undefined ? replicas : ranked(ranking, replicas);
-  const uncleanLeader = candidates.find((replica) => isAcceptable(replica));
-  return { leader: uncleanLeader ?? NO_LEADER, unclean: uncleanLeader !== undefined };
-}
+type CanLead = (replica: number) => boolean;
 
-function electWithLastResort(election: Election): number {
-  const { lastResortIds } = election;
-  if (lastResortIds.length === 0) return electCleanly(election);
-  const isAcceptable = (id: number) => !lastResortIds.includes(id) && election.isAcceptable(id);
-  const leader = electCleanly({ ...election, isAcceptable });
-  return leader === NO_LEADER ? electCleanly(election) : leader;
-}
-
-function electCleanly(election: Election): number {
-  const { mode, replicas, isr, elr, currentLeader, isAcceptable } = election;
+/** A member of the ISR, or of the ELR if the ISR is empty. */
+function eligibleLeader(election: Election, canLead: CanLead): number | undefined {
+  const { mode, replicas, isr, elr, currentLeader, lastResortIds } = election;
   const eligible = isr.length === 0 ? elr : isr;
-  const isValid = (replica: number): boolean => eligible.includes(replica) && isAcceptable(replica);
-  const [preferred] = replicas;
-  if (mode === "preferred" && preferred !== undefined && isValid(preferred)) return preferred;
-  if (isValid(currentLeader)) return currentLeader;
-  return replicas.find(isValid) ?? NO_LEADER;
+  const preferred = mode === "preferred" ? replicas.slice(0, 1) : [];
+  const candidates = [...preferred, currentLeader, ...replicas];
+  const isValid = (id: number) => eligible.includes(id) && canLead(id);
+  const isFirstChoice = (id: number) => !lastResortIds.includes(id) && isValid(id);
+  return candidates.find(isFirstChoice) ?? candidates.find(isValid);
+}
+
+/** KIP-966: when the ISR and the ELR are both empty, the previous leader is elected on its return. */
+function lastKnownLeader(election: Election, canLead: CanLead): number | undefined {
+  const { elrEnabled, isr, elr, lastKnownElr } = election;
+  const applies = elrEnabled && isr.length === 0 && elr.length === 0 && lastKnownElr.length === 1;
+  return applies ? lastKnownElr.find(canLead) : undefined;
 }
 
 /** True when the broker is registered, unfenced, not in a controlled shutdown, and not being removed from its partitions. */

@@ -1,10 +1,19 @@
-/** Elects leaders for leaderless partitions after a broker has become active, in steps. */
+/** Elects leaders for leaderless partitions in steps, after a broker has become active or was unregistered. */
 
 import type { WorkBudget } from "../../base/work-budget.ts";
 import type { MetadataView, PartitionPosition } from "../model/metadata-view.ts";
 import { partitionChange } from "./partition-change.ts";
 import { isBefore, type PartitionStep, partitionStep } from "./partition-steps.ts";
 import { TopicRuleCache } from "./topic-rules.ts";
+
+/** All leaderless partitions, or those that an emptied replica may keep offline. */
+type LeaderlessMark = "leaderless" | "awaiting-survivor";
+
+interface StepScope {
+  readonly from: PartitionPosition;
+  readonly budget: WorkBudget;
+  readonly mark?: LeaderlessMark;
+}
 
 const NO_BROKER = -1;
 const NOTHING: PartitionStep = { records: [], next: null };
@@ -16,12 +25,12 @@ const NOTHING: PartitionStep = { records: [], next: null };
 export function leaderlessStep(
   view: MetadataView,
   brokerId: number | null,
-  { from, budget }: { readonly from: PartitionPosition; readonly budget: WorkBudget },
+  { from, budget, mark = "leaderless" }: StepScope,
 ): PartitionStep {
   if (brokerId === null && view.brokers().every(({ fenced }) => fenced)) return NOTHING;
   const rules = new TopicRuleCache(view);
   const assumedActive = brokerId ?? NO_BROKER;
-  return partitionStep(view.searchMarked("leaderless", from), { budget }, (at) => {
+  return partitionStep(view.searchMarked(mark, from), { budget }, (at) => {
     const { topicId, partitionIndex, partition } = at;
     const changeRules = rules.changeRules(topicId, partition, { assumedActive });
     return partitionChange(partition, { topicId, partitionIndex }, changeRules);
@@ -36,6 +45,11 @@ export function leaderlessStep(
 export class LeaderlessSearch {
   /** The partitions from `from` to `until`; null for the last partition. In the order of the search. */
   #ranges: { readonly from: PartitionPosition; readonly until: PartitionPosition | null }[] = [];
+  readonly #mark: LeaderlessMark;
+
+  constructor(mark: LeaderlessMark = "leaderless") {
+    this.#mark = mark;
+  }
 
   get isComplete(): boolean {
     return this.#ranges.length === 0;
@@ -59,7 +73,7 @@ export class LeaderlessSearch {
   step(view: MetadataView, budget: WorkBudget): PartitionStep | null {
     const current = this.#ranges.shift();
     if (current === undefined) return null;
-    const step = leaderlessStep(view, null, { from: current.from, budget });
+    const step = leaderlessStep(view, null, { from: current.from, budget, mark: this.#mark });
     const { next } = step;
     const isInRange = next !== null && (current.until === null || isBefore(next, current.until));
     if (isInRange) this.#ranges.unshift({ from: next, until: current.until });

@@ -4,11 +4,10 @@
  */
 
 import type { Uuid } from "../../base/uuid.ts";
-import { impliedCause } from "../../protocol/batch-cause.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { hashOrder } from "../java/hash-order.ts";
 import { LeaderRecoveryState, NO_LEADER, type PartitionState } from "../model/metadata-view.ts";
-import { awaitsSurvivor } from "../model/survivors.ts";
+import { NO_VETO, type Veto, type VetoRules, vetoOf } from "./emptied-veto.ts";
 import { type ElectionMode, electLeader } from "./leader-election.ts";
 
 export type PartitionChange = Extract<NewRecord, { type: "partitionChange" }>;
@@ -20,6 +19,8 @@ export interface PartitionTarget {
   readonly topicId: Uuid;
   readonly partitionIndex: number;
   readonly isr?: readonly number[];
+  /** True when `isr` is what the leader reports (AlterPartition). */
+  readonly isReportedByLeader?: boolean;
   readonly replicas?: readonly number[];
   readonly removingReplicas?: readonly number[];
   readonly addingReplicas?: readonly number[];
@@ -42,13 +43,11 @@ export interface ChangeRules {
   isAcceptable(replica: number): boolean;
   /** These brokers lead only if no other replica is eligible. */
   readonly lastResortIds?: readonly number[];
-  /** The partition whose history ranks the replicas. Undefined for Apache's rules. */
-  readonly ranking?: PartitionState | undefined;
-  /** The leader that an operator has chosen for an unclean election. */
+  /** Undefined for Apache's rules, which ignore emptied replicas. */
+  readonly veto?: VetoRules | undefined;
+  /** The leader that an operator has chosen for an unclean election. No veto applies to it. */
   readonly chosen?: number;
 }
-
-const EMPTIED_REPLICA = { reason: "emptied-replica" };
 
 /** Returns the record, or null when nothing changes. */
 export function partitionChange(
@@ -57,23 +56,22 @@ export function partitionChange(
   rules: ChangeRules,
 ): PartitionChange | null {
   const change: Change = { partitionId: target.partitionIndex, topicId: target.topicId };
-  const { ranking } = rules;
-  let desired = withTarget(partition, target);
-  // An emptied replica can still be in the ISR, and completing a reassignment to it would delete the survivors.
-  if (ranking === undefined || !awaitsSurvivor(ranking)) desired = completeReassignment(desired);
+  const veto = vetoFor(partition, target, rules);
+  const wanted = withTarget(partition, target, wantedIsr(partition, target, rules, veto));
+  const desired = completeReassignment(wanted);
   const elr = targetElr(partition, desired.isr, target, rules);
-  const elected = elect(partition, desired, elr, rules, change);
-  if (ranking !== undefined && change.isr) {
-    const completed = completeReassignment({ ...desired, isr: change.isr });
-    // After an unclean election of the only remaining replica, no later change of the ISR would complete the reassignment.
-    if (completed.replicas.length === 1) desired = completed;
-  }
+  const elected = elect(partition, desired, elr, veto, rules, change);
   if (change.leader === undefined && !includesAll(desired.replicas, partition.replicas)) {
     // A new leader epoch lets producers and followers of a removed replica notice the removal.
     change.leader = partition.leader;
   }
-  if (change.isr === undefined && (elected.isr.length > 0 || rules.elrEnabled)) {
-    if (!isSameList(elected.isr, partition.isr)) change.isr = elected.isr;
+  if (change.isr === undefined) {
+    // Without an ELR, the ISR keeps its last members.
+    const keepsLast = elected.isr.length === 0 && !rules.elrEnabled;
+    const isr = keepsLast
+      ? partition.isr.filter((id) => desired.replicas.includes(id))
+      : elected.isr;
+    if (!isSameList(isr, partition.isr)) change.isr = isr;
   }
   recordElr(partition, elected.elr, rules, change);
   recordAssignment(partition, desired, target, change);
@@ -81,8 +79,37 @@ export function partitionChange(
     change.leaderRecoveryState = desired.leaderRecoveryState;
   }
   if (isEmpty(change)) return null;
-  const record = { type: "partitionChange", version: rules.recordVersion, data: change } as const;
-  return elected.replacesEmptied ? { ...record, ...impliedCause(EMPTIED_REPLICA) } : record;
+  return { type: "partitionChange", version: rules.recordVersion, data: change };
+}
+
+function vetoFor(partition: PartitionState, target: PartitionTarget, rules: ChangeRules): Veto {
+  const { veto, mode, isAcceptable } = rules;
+  const mayHaveEmptied =
+    target.directories !== undefined || partition.history?.some((one) => one.isEmptied);
+  if (veto === undefined || !mayHaveEmptied) return NO_VETO;
+  const {
+    replicas = partition.replicas,
+    isr = partition.isr,
+    directories = partition.directories,
+  } = target;
+  const reportedInSync = target.isReportedByLeader === true ? isr : [];
+  const allowsUnclean = veto.isUncleanEnabled || mode === "unclean";
+  const change = { replicas, isr, directories, reportedInSync, allowsUnclean, isAcceptable };
+  return vetoOf(partition, change, veto.brokerOf);
+}
+
+/**
+ * A vetoed replica leaves the ISR, so no reassignment completes on it and deletes the survivors. A chosen leader is in sync
+ * at once: if it is the only new replica, no later change of the ISR would complete the reassignment.
+ */
+function wantedIsr(
+  partition: PartitionState,
+  { isr = partition.isr }: PartitionTarget,
+  { chosen }: ChangeRules,
+  veto: Veto,
+): readonly number[] {
+  if (chosen !== undefined) return [chosen];
+  return veto === NO_VETO ? isr : isr.filter((id) => !veto.replicas.includes(id));
 }
 
 function isEmpty(change: Change): boolean {
@@ -98,9 +125,13 @@ type Desired = Pick<
   "isr" | "replicas" | "removingReplicas" | "addingReplicas" | "leaderRecoveryState"
 >;
 
-function withTarget(partition: PartitionState, target: PartitionTarget): Desired {
+function withTarget(
+  partition: PartitionState,
+  target: PartitionTarget,
+  isr: readonly number[],
+): Desired {
   return {
-    isr: target.isr ?? partition.isr,
+    isr,
     replicas: target.replicas ?? partition.replicas,
     removingReplicas: target.removingReplicas ?? partition.removingReplicas,
     addingReplicas: target.addingReplicas ?? partition.addingReplicas,
@@ -147,14 +178,14 @@ function targetElr(
 interface AfterElection {
   readonly isr: readonly number[];
   readonly elr: readonly number[];
-  readonly replacesEmptied?: boolean | undefined;
 }
 
 function elect(
   partition: PartitionState,
   { replicas, isr }: Desired,
   elr: readonly number[],
-  { mode, elrEnabled, isAcceptable, lastResortIds = [], ranking, chosen }: ChangeRules,
+  veto: Veto,
+  { mode, elrEnabled, isAcceptable, lastResortIds = [], chosen }: ChangeRules,
   change: Change,
 ): AfterElection {
   const election = {
@@ -167,9 +198,9 @@ function elect(
     elrEnabled,
     isAcceptable,
     lastResortIds,
-    ranking,
+    veto,
   };
-  const { leader, unclean, replacesEmptied } =
+  const { leader, unclean } =
     chosen === undefined ? electLeader(election) : { leader: chosen, unclean: true };
   if (leader === partition.leader) return { isr, elr };
   change.leader = leader;
@@ -177,7 +208,7 @@ function elect(
     change.isr = [leader];
     const { RECOVERING } = LeaderRecoveryState;
     if (partition.leaderRecoveryState !== RECOVERING) change.leaderRecoveryState = RECOVERING;
-    return { isr: [leader], elr: [], replacesEmptied };
+    return { isr: [leader], elr: [] };
   }
   if (!elr.includes(leader)) return { isr, elr };
   return { isr: [leader], elr: elr.filter((id) => id !== leader) };

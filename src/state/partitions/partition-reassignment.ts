@@ -1,7 +1,6 @@
 /** Reassignment of partitions (KIP-455): the replica lists of a new and of a cancelled reassignment. */
 
 import type { PartitionState } from "../model/metadata-view.ts";
-import { ranked } from "../model/survivors.ts";
 import type { PartitionTarget } from "./partition-change.ts";
 
 type ReplicaTarget = Pick<
@@ -32,22 +31,22 @@ export function reassignmentTo(
 
 interface Revert {
   readonly target: ReplicaTarget;
-  /** True when none of the original replicas is in sync, so that the best one is elected uncleanly. */
+  /** True when none of the original replicas is in sync, so that one of them is elected uncleanly. */
   readonly unclean: boolean;
 }
 
 /**
- * The target of a cancellation: the replicas before the reassignment; null when none would remain. `ranking` is that of
- * `ChangeRules`.
+ * The target of a cancellation: the replicas before the reassignment; null when none would remain. If none of them is in
+ * sync, the first one that is not emptied becomes the ISR.
  */
 export function reassignmentRevert(
   { replicas, isr, addingReplicas }: PartitionState,
-  ranking?: PartitionState,
+  isEmptied: (replica: number) => boolean = () => false,
 ): Revert | null {
   const remains = (replica: number): boolean => !addingReplicas.includes(replica);
   const remaining = replicas.filter(remains);
   const inSync = isr.filter(remains);
-  const [first] = ranking === undefined ? remaining : ranked(ranking, remaining);
+  const first = remaining.find((id) => !isEmptied(id)) ?? remaining[0];
   const unclean = inSync.length === 0;
   if (unclean && first === undefined) return null;
   return {

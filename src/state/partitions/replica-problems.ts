@@ -2,14 +2,13 @@
 
 import { type MetadataView, NO_LEADER, type PartitionState } from "../model/metadata-view.ts";
 import {
-  awaitsSurvivor,
-  bestSurvivors,
   electsSurvivors,
   eligibleReplicas,
   isEmptied,
   leftIsrEpoch,
   ranked,
 } from "../model/survivors.ts";
+import { standingVeto } from "./emptied-veto.ts";
 import { isActive, isDirectoryOf, LOST_DIR } from "./leader-election.ts";
 
 /**
@@ -42,19 +41,15 @@ export interface Candidate {
   readonly leftIsrEpoch: number;
 }
 
-/** The replicas of a partition without a leader, in the order of an unclean election; undefined if it has a leader. */
+/** The replicas of a partition without a leader, the probably most complete one first; undefined if it has a leader. */
 export function leaderCandidates(
   view: MetadataView,
   partition: PartitionState,
 ): Candidate[] | undefined {
   if (partition.leader !== NO_LEADER) return undefined;
-  const isRanked = electsSurvivors(view.node);
-  let awaited = eligibleReplicas(partition);
-  if (isRanked && awaitsSurvivor(partition)) {
-    const intact = awaited.filter((id) => !isEmptied(partition, id));
-    awaited = intact.length > 0 ? intact : bestSurvivors(partition);
-  }
-  return (isRanked ? ranked(partition) : partition.replicas).map((brokerId) => ({
+  const veto = electsSurvivors(view.node) ? standingVeto(partition, (id) => view.broker(id)) : [];
+  const awaited = eligibleReplicas(partition).filter((id) => !veto.includes(id));
+  return ranked(partition).map((brokerId) => ({
     brokerId,
     isActive: isActive(view, brokerId),
     isAwaited: awaited.includes(brokerId),

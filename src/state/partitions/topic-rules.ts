@@ -6,6 +6,7 @@ import { ELR_FEATURE } from "../features/features.ts";
 import { partitionChangeRecordVersion } from "../features/metadata-version.ts";
 import { ConfigResource, type MetadataView, type PartitionState } from "../model/metadata-view.ts";
 import { electsSurvivors } from "../model/survivors.ts";
+import type { VetoRules } from "./emptied-veto.ts";
 import { isActive, isDirectoryOnline, maintenanceIds } from "./leader-election.ts";
 import type { ChangeRules } from "./partition-change.ts";
 
@@ -16,6 +17,7 @@ interface TopicRules {
   readonly elrEnabled: boolean;
   readonly minInsyncReplicas: number;
   readonly recordVersion: number;
+  readonly veto: VetoRules | undefined;
 }
 
 /** Caches the default rules and those of the last topic, for a decision that passes over partitions topic by topic. */
@@ -58,7 +60,7 @@ export class TopicRuleCache {
       minInsyncReplicas: rules.minInsyncReplicas,
       recordVersion: rules.recordVersion,
       lastResortIds: maintenanceIds(view),
-      ranking: this.#electsSurvivors ? partition : undefined,
+      veto: rules.veto,
       isAcceptable: (replica) =>
         replica !== assumedInactive &&
         (replica === assumedActive || isActive(view, replica)) &&
@@ -77,8 +79,13 @@ export class TopicRuleCache {
 
   #resolve(name: string, replicationFactor: number): TopicRules {
     const minInsync = Number(effectiveTopicConfig(this.#view, name, "min.insync.replicas"));
+    const isUncleanEnabled = isTrue(
+      effectiveTopicConfig(this.#view, name, UNCLEAN_ELECTION_CONFIG),
+    );
+    const brokerOf = (brokerId: number) => this.#view.broker(brokerId);
     return {
-      uncleanElection: isTrue(effectiveTopicConfig(this.#view, name, UNCLEAN_ELECTION_CONFIG)),
+      uncleanElection: isUncleanEnabled,
+      veto: this.#electsSurvivors ? { brokerOf, isUncleanEnabled } : undefined,
       elrEnabled: this.#elrEnabled,
       // Brokers' values are not validated when they are set.
       minInsyncReplicas: Number.isInteger(minInsync) ? Math.min(minInsync, replicationFactor) : 1,

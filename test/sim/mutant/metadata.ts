@@ -180,8 +180,8 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/state/partitions/leaderless-elections.ts",
-        find: '"leaderless", from), { budget }, ',
-        replace: '"leaderless", from), { budget, maxRecords: 1 }, ',
+        find: "mark, from), { budget }, ",
+        replace: "mark, from), { budget, maxRecords: 1 }, ",
       },
       {
         file: "src/state/brokers/decide-broker-heartbeat.ts",
@@ -208,8 +208,8 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/state/partitions/leader-election.ts",
-        find: "eligible.includes(replica) && isAcceptable(replica);",
-        replace: "isAcceptable(replica) || eligible.includes(replica);",
+        find: "eligible.includes(id) && canLead(id);",
+        replace: "canLead(id) || eligible.includes(id);",
       },
     ],
   },

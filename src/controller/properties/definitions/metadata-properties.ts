@@ -53,7 +53,7 @@ export const CLUSTER_PROPERTIES = {
   },
   "quorate.survivor.election.enable": {
     byDefault: true,
-    doc: "Whether [a replica that has lost its disk](../operating/broker-failures.md#a-lost-disk) is kept from leading while another replica has data, and unclean elections prefer the replica that left the ISR last. With `false`, elections follow Kafka's rules.",
+    doc: "Whether [a replica that has lost its disk](../operating/broker-failures.md#a-lost-disk) is kept from leading while a registered broker has a surviving replica. With `false`, elections follow Kafka's rules.",
   },
   "metadata.max.idle.interval.ms": {
     byDefault: 0,

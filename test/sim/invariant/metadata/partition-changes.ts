@@ -2,8 +2,7 @@
  * ISR, leader and epochs of a partition change by Kafka's rules: the leader is in the ISR, the ISR is a subset of the
  * replicas, fenced brokers neither join it nor lead, a replica that may lack records is elected only if unclean election is
  * enabled or requested, every change increments the partition epoch and every new leader the leader epoch (KIP-497, KIP-841,
- * KIP-966). In addition, an emptied replica does not lead while a survivor exists, and unclean elections choose the best survivor.
- * Independent of the code that makes these decisions.
+ * KIP-966). Independent of the code that makes these decisions.
  */
 
 import {
@@ -13,7 +12,6 @@ import {
   InvariantBroken,
   type UncleanElection,
 } from "../../world/observation.ts";
-import { type Election, needsSurvivor, ReplicaDisks } from "../../world/replica-disks.ts";
 import { configKey, featureKey } from "../../world/setting.ts";
 import { SettingHistory } from "../../world/setting-history.ts";
 
@@ -45,7 +43,6 @@ export class PartitionChanges implements Invariant {
   readonly #active = new Map<number, { fenced: boolean; leaving: boolean }>();
   readonly #names = new Map<string, string>();
   readonly #settings = new SettingHistory();
-  readonly #disks = new ReplicaDisks();
   /** Requested elections without a known outcome. */
   readonly #uncleanElections = new Map<number, UncleanElection>();
 
@@ -60,7 +57,6 @@ export class PartitionChanges implements Invariant {
   onCommitted(entry: CommittedEntry): void {
     const { records, baseOffset } = entry;
     const changed = this.#settings.apply(entry);
-    const elections = this.#disks.apply(entry);
     // A batch is visible as a whole, so its changes of brokers apply to all its records.
     for (const { type, data } of records) {
       if (type === "registerBroker") {
@@ -78,7 +74,7 @@ export class PartitionChanges implements Invariant {
     for (const { type, data } of records) {
       if (type === "topic") this.#names.set(data.topicId, data.name);
       else if (type === "partition") this.#create(data, baseOffset);
-      else if (type === "partitionChange") this.#move(data, baseOffset, elections.get(data));
+      else if (type === "partitionChange") this.#move(data, baseOffset);
       else if (type === "clearElr") this.#clearElr(data.topicName);
       else if (type === "removeTopic") this.#removeAll(data.topicId);
     }
@@ -157,7 +153,6 @@ export class PartitionChanges implements Invariant {
   #move(
     data: Extract<CommittedEntry["records"][number], { type: "partitionChange" }>["data"],
     at: number,
-    election: Election | undefined,
   ): void {
     const key = `${data.topicId}-${data.partitionId}`;
     const before = this.#partitions.get(key);
@@ -175,53 +170,26 @@ export class PartitionChanges implements Invariant {
     };
     this.#checkShape(key, at, after);
     this.#checkElr(key, at, before, after);
-    if (this.#disks.keptInSync.has(data))
-      this.#fail(key, at, "keeps an emptied replica in the ISR");
     const isUnclean = this.#allowsUnclean(data.topicId, data.partitionId, at);
-    const replacesEmptied = election !== undefined && this.#checkSurvivors(key, at, election);
     const isOver = isReassigning(before) && !isReassigning(after);
     // A cancelled reassignment may leave the ISR empty; then the first replica is elected if unclean election is enabled.
     const isCancelled = isOver && before.adding.some((id) => !after.replicas.includes(id));
-    // The unclean election of the only replica that remains completes a reassignment.
-    const isOnlyTarget = before.leader === NONE && after.replicas.length === 1;
     for (const id of after.isr) {
       if (before.isr.includes(id)) continue;
       if (isCancelled && isUnclean && after.isr.length === 1) continue;
       // Either elected without being in the ISR, or a new replica that joined the ISR at the end of a reassignment.
       const isElected =
-        after.leader === id && after.isr.length === 1 && (!isOver || isCancelled || isOnlyTarget);
+        after.leader === id &&
+        after.isr.length === 1 &&
+        (!isOver || isCancelled || before.leader === NONE);
       if (!isElected && before.isr.length === 0 && before.leader === NONE) {
         this.#fail(key, at, `adds ${id} to the ISR without electing it`);
       }
       if (!this.#isActive(id) && !isElected)
         this.#fail(key, at, `adds ${id} to the ISR, which is not active`);
-      if (isElected && !isUnclean && !replacesEmptied) this.#checkEligible(key, at, before, id);
+      if (isElected && !isUnclean) this.#checkEligible(key, at, before, id);
     }
     this.#partitions.set(key, after);
-  }
-
-  /** Returns true if the best survivor is elected in place of emptied replicas. */
-  #checkSurvivors(key: string, at: number, election: Election): boolean {
-    const { leader, emptied, survivors, eligible, online } = election;
-    if (emptied.includes(leader) && survivors.length > 0)
-      this.#fail(key, at, `elects ${leader}, which is emptied, and ${survivors.flat()} is not`);
-    const rank = survivors.findIndex((group) => group.includes(leader));
-    const better = survivors
-      .slice(0, Math.max(rank, 0))
-      .flat()
-      .find((id) => online.includes(id) && this.#isActive(id));
-    const isChosen = [...this.#uncleanElections.values()].some(
-      (one) => one.leader === leader && key.endsWith(`-${one.partitions?.[0]?.partitionIndex}`),
-    );
-    // Only the plans with replaced disks remove a broker from its partitions in one batch, so that the log shows which ones can lead.
-    if (
-      better !== undefined &&
-      !eligible.includes(leader) &&
-      !isChosen &&
-      this.#disks.hasReplacedDisk
-    )
-      this.#fail(key, at, `elects ${leader}, and ${better} is probably more complete`);
-    return rank === 0 && needsSurvivor(election);
   }
 
   /** Enabled for the topic or the cluster, or requested. */

@@ -1,6 +1,6 @@
 /**
  * At the end every partition that can have a leader has one: the preferred leader if it is in the ISR and leaders are
- * balanced (KIP-460, KIP-966), and the best survivor in place of an emptied replica.
+ * balanced (KIP-460, KIP-966), unless the replica that could lead has lost its disk.
  */
 
 import {
@@ -10,7 +10,7 @@ import {
   type Invariant,
   InvariantBroken,
 } from "../../world/observation.ts";
-import { needsSurvivor, ReplicaDisks } from "../../world/replica-disks.ts";
+import { ReplicaDisks } from "../../world/replica-disks.ts";
 
 const NONE = -1;
 /** Time to commit a batch. */
@@ -43,12 +43,10 @@ export class PartitionsHaveLeaders implements Invariant {
     }
   }
 
-  #candidates({ topicId, partitionIndex, isr, elr, able }: FinalPartition): readonly number[] {
+  #candidates({ topicId, partitionIndex, isr, elr }: FinalPartition): readonly number[] {
     const eligible = isr.length > 0 ? isr : elr;
     const standing = this.#disks.standing(topicId, partitionIndex);
     if (standing === null || standing.survivors.length === 0) return eligible;
-    const isReplaced = needsSurvivor(standing) && standing.eligible.some((id) => able.includes(id));
-    if (isReplaced) return standing.survivors[0] ?? [];
     return eligible.filter((id) => !standing.emptied.includes(id));
   }
 

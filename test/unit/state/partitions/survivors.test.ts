@@ -1,4 +1,4 @@
-/** Elections after the loss of a disk, and the ranking of unclean elections. */
+/** Elections after the loss of a disk. */
 
 import { describe, expect, test } from "vitest";
 import { complete } from "../../../../src/base/steps.ts";
@@ -106,35 +106,59 @@ describe.each([{ elr: false }, { elr: true }])("with ELR $elr", ({ elr }) => {
     return partition;
   }
 
-  test("the survivor that left the ISR last replaces an emptied replica in an unclean election", () => {
+  test("the partition stays offline, although all replicas are active", () => {
     const { start, get } = afterLoss();
-    start(1, 2);
+    start(1, 2, 3);
     expect(get().leader).toBe(-1);
-    start(3);
+  });
+
+  test("a requested unclean election replaces the emptied replica by the survivor that left the ISR last", () => {
+    const { start, electUncleanly, get } = afterLoss();
+    start(1, 2, 3);
+    electUncleanly();
     expect(get()).toMatchObject({ leader: 3, isr: [3], elr: [], leaderRecoveryState: 1 });
   });
+
+  test("a requested unclean election takes the emptied replica if no survivor is active", () => {
+    const { start, electUncleanly, get } = afterLoss();
+    start(1);
+    electUncleanly();
+    expect(get()).toMatchObject({ leader: 1, isr: [1] });
+  });
+
+  test("a topic that allows unclean elections gets the emptied replica if no survivor is active", () => {
+    const { start, get } = afterLoss({ configs: UNCLEAN });
+    start(1);
+    expect(get()).toMatchObject({ leader: 1, isr: [1] });
+  });
+
+  test("an unclean election passes over an emptied replica that is first in the replica order", () => {
+    const { stop, replaceDisk, start, electUncleanly, get } = partitionOn({ elr });
+    stop(1, 2, 3);
+    replaceDisk(1);
+    start(1, 2);
+    electUncleanly();
+    expect(get().leader).toBe(2);
+  });
+
+  test.each([
+    [{}, -1],
+    [UNCLEAN, 2],
+  ])(
+    "the only in-sync replica gets a new disk without a restart: with %j, %i leads",
+    (configs, leader) => {
+      const { register, assign, get } = partitionOn({ elr, isr: [1], configs });
+      register(1, [newDirOf(1)], false);
+      assign(1, newDirOf(1));
+      expect(get().leader).toBe(leader);
+    },
+  );
 
   test("the property restores Apache's election of the emptied replica", () => {
     const { start, get } = afterLoss({ isApache: true });
     start(2, 3, 1);
     expect(get().leader).toBe(1);
     expect(isEmptied(get(), 1)).toBe(false);
-  });
-
-  test("each of the survivors that left the ISR together can lead", () => {
-    const { setIsr, stop, replaceDisk, start, get } = partitionOn({ elr });
-    setIsr(1);
-    stop(1, 2, 3);
-    replaceDisk(1);
-    start(1, 3);
-    expect(get().leader).toBe(3);
-  });
-
-  test("an earlier survivor leads when the later one is emptied too", () => {
-    const { start, replaceDisk, get } = afterLoss();
-    start(1, 2);
-    replaceDisk(3);
-    expect(get().leader).toBe(2);
   });
 
   test.each([[[1]], [[1, 2, 3]]])("the last leader is elected if all of %j are emptied", (ids) => {
@@ -148,15 +172,6 @@ describe.each([{ elr: false }, { elr: true }])("with ELR $elr", ({ elr }) => {
     expect(ids.filter((id) => isEmptied(get(), id))).toEqual(ids.slice(1));
   });
 
-  test("no unclean election chooses the emptied replica, but one may choose an earlier survivor", () => {
-    const { start, electUncleanly, get } = afterLoss({ configs: UNCLEAN });
-    start(1);
-    electUncleanly();
-    expect(get().leader).toBe(-1);
-    start(2);
-    expect(get().leader).toBe(2);
-  });
-
   test("a replica is no longer emptied when its old disk returns", () => {
     const { replaceDisk, start, get } = afterLoss();
     replaceDisk(1, { directory: dirOf(1) });
@@ -165,10 +180,11 @@ describe.each([{ elr: false }, { elr: true }])("with ELR $elr", ({ elr }) => {
   });
 
   test("a reassignment to the emptied replica alone keeps the survivors until it is in sync", () => {
-    const { reassign, start, get } = afterLoss();
+    const { reassign, start, electUncleanly, get } = afterLoss();
     start(1);
     reassign([1]);
     start(3);
+    electUncleanly();
     expect(get()).toMatchObject({ leader: 3, replicas: [1, 2, 3], removingReplicas: [2, 3] });
   });
 });
@@ -183,16 +199,6 @@ test("an eligible survivor is awaited, although another survivor left the ISR la
   expect(get().leader).toBe(-1);
   start(2);
   expect(get()).toMatchObject({ leader: 2, leaderRecoveryState: 0 });
-});
-
-test("without a history, only the first survivor in the replica order replaces an emptied replica", () => {
-  const { stop, replaceDisk, start, get } = partitionOn({ isr: [1] });
-  stop(1, 2, 3);
-  replaceDisk(1);
-  start(1, 3);
-  expect(get().leader).toBe(-1);
-  start(2);
-  expect(get().leader).toBe(2);
 });
 
 describe("which replicas are emptied", () => {
@@ -256,45 +262,30 @@ describe("which replicas are emptied", () => {
   });
 });
 
-describe.each([
-  { isApache: false, best: 3, old: 2, replicas: [4] },
-  { isApache: true, best: 2, old: 4, replicas: [4, 1] },
-])("unclean elections with Apache's rules $isApache", ({ isApache, best, old, replicas }) => {
-  test("the order of leaving the ISR decides, or the replica order", () => {
-    const { stop, start, electUncleanly, get } = partitionOn({ isApache });
-    stop(2, 3, 1);
-    start(2, 3);
-    electUncleanly();
-    expect(get().leader).toBe(best);
-  });
+test("without an emptied replica, an unclean election follows the replica order, as in Kafka", () => {
+  const { stop, start, electUncleanly, get } = partitionOn();
+  stop(2, 3, 1);
+  start(2, 3);
+  electUncleanly();
+  expect(get().leader).toBe(2);
+});
 
-  test("a replica that a reassignment is adding comes last, or first", () => {
-    const options = { isApache, replicas: [1, 2], isr: [1] };
-    const { reassign, stop, electUncleanly, get } = partitionOn(options);
-    reassign([4, 2]);
-    stop(1);
-    electUncleanly();
-    expect(get().leader).toBe(old);
-  });
-
-  test("the cancellation of a reassignment uses the same ranking", () => {
+test.each([
+  [false, 3],
+  [true, 2],
+])(
+  "with Apache's rules %s, the cancellation of a reassignment elects broker %i",
+  (isApache, leader) => {
     const partition = partitionOn({ isApache, replicas: [2, 3], configs: UNCLEAN });
     partition.reassign([2, 3, 4, 1]);
     partition.setIsr(2, 3, 4);
     partition.stop(2, 3);
+    partition.replaceDisk(2);
     partition.start(2, 3);
     partition.reassign(null);
-    expect(partition.get().leader).toBe(best);
-  });
-
-  test("the election of the only new replica completes its reassignment, or leaves it pending", () => {
-    const { stop, reassign, electUncleanly, get } = partitionOn({ isApache, replicas: [1] });
-    stop(1);
-    reassign([4]);
-    electUncleanly();
-    expect(get()).toMatchObject({ leader: 4, replicas });
-  });
-});
+    expect(partition.get().leader).toBe(leader);
+  },
+);
 
 test("a snapshot keeps the history, and one without it, like Apache's, has the same digest", () => {
   const { stop, replaceDisk, state, get } = partitionOn();
