@@ -1,7 +1,6 @@
 /** The clock of an object, which on the hosted platform never passes its earliest pending timer. */
 
 import { describe, test } from "vitest";
-import type { QuorateError } from "../../client/quorate-client.ts";
 import { hostedCluster } from "./hosted-cluster.ts";
 
 /** A few objects can set a few timers in the same millisecond. A stopped clock sets one for each step of work. */
@@ -30,12 +29,7 @@ test.concurrent("the clock advances between the steps of long work", async (cont
   await Promise.all([101, 102, 103].map(cluster.runHttpBroker));
   await cluster.createTopics(5, 5000);
   await cluster.client.snapshots.create();
-  // On a busy machine the request times out and is repeated, and the repetition can find the broker removed.
-  await cluster.client.brokers.unregister(101).catch((error: QuorateError) => {
-    context.expect(error).toMatchObject({ status: 404, isOutcomeUnknown: true });
-  });
-  const brokers = await cluster.client.brokers.list().all();
-  context.expect(brokers.map(({ broker_id }) => broker_id)).toEqual([102, 103]);
+  await cluster.client.brokers.unregister(101);
   context.expect((await cluster.takeUsage()).timersAtOneTime).toBeLessThan(MAX_TIMERS_AT_ONE_TIME);
 });
 

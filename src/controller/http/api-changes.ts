@@ -9,7 +9,6 @@ import { BATCH_TOO_LARGE } from "../../state/model/decision.ts";
 import { PRECONDITION, WRITE_API, type WrittenReply } from "../api/api.ts";
 import { IDEMPOTENCY } from "../api/idempotency.ts";
 import type { Caller } from "../authorization/caller.ts";
-import type { HandlerParts } from "../kafka/handlers/handler.ts";
 import { KafkaApiRequest } from "../kafka/kafka-api-request.ts";
 import { isTooLarge } from "../kafka/request-size.ts";
 import { hasUnknownEnumValue } from "../kafka/unknown-enum-values.ts";
@@ -48,12 +47,17 @@ export const writeCalls = {
 
 /** Uses the newest version of its API. Adds what only HTTP has: idempotency keys and `If-Match`. */
 class WriteRequest extends KafkaApiRequest {
+  readonly idempotencyKey: string | undefined;
   readonly #write: Write;
 
-  constructor(parts: HandlerParts, write: Write, reply: Send<WrittenReply>) {
+  constructor(parts: ChangeParts, write: Write, reply: Send<WrittenReply>) {
     const { api: name } = write;
     const api: Api = APIS[name];
-    const responder = gatewayResponder<WrittenReply>(parts.replica, reply, (response, at) => {
+    const send: Send<WrittenReply> = (message) => {
+      reply(message);
+      parts.dispatcher.onResponded(this);
+    };
+    const responder = gatewayResponder<WrittenReply>(parts.replica, send, (response, at) => {
       return { kind: "written", api: name, body: normalized(api.response, response), ...at };
     });
     super(parts, {
@@ -65,6 +69,7 @@ class WriteRequest extends KafkaApiRequest {
       responder: { awaitsBrokers: api.forwardable, ...responder },
     });
     this.#write = write;
+    this.idempotencyKey = write.idempotency?.key;
     // The gateway sends no key with a heartbeat. A relayed call that has one appends a record, so it must take its turn.
     const isHeartbeat = name === "brokerHeartbeat" && write.idempotency === undefined;
     this.heartbeat = isHeartbeat ? (normalized(api.request, write.body) as Heartbeat) : undefined;

@@ -16,10 +16,11 @@ import { ApiRefusal } from "../api/api-refusal.ts";
 import type { ApiAuthentication } from "../authorization/api-authentication.ts";
 import { onCluster } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
-import { notControllerReply } from "../quorum/not-controller.ts";
+import { notControllerMessage, notControllerReply } from "../quorum/not-controller.ts";
 import { type Responder, replyToGateway } from "../quorum/responder.ts";
 import type { Task } from "../scheduling/task-queue.ts";
 import { ChangeRate, type RateParts } from "./change-rate.ts";
+import { KeyLocks } from "./key-locks.ts";
 import { type Heartbeat, ownerOfIdentity, type Request } from "./request.ts";
 import { type AuditParts, auditingResponder } from "./request-audit.ts";
 
@@ -37,6 +38,8 @@ interface Queued extends Task {
   /** Counts `bytes` until the request is decided. */
   readonly pool: MemoryPool | null;
   readonly bytes: number;
+  /** The request has waited for another one with its idempotency key. */
+  hasAwaitedKey: boolean;
 }
 
 /** Requests from this size on have a share of their own, so that a few of them cannot exclude all ordinary requests. */
@@ -49,6 +52,7 @@ const RATE_EXCEEDED =
 export class RequestDispatcher {
   readonly #parts: DispatcherParts;
   readonly #rate: ChangeRate;
+  readonly #keyLocks: KeyLocks;
   readonly #smallRequests: MemoryPool;
   readonly #largeRequests: MemoryPool;
   /** The number of queued heartbeats, by `heartbeatKey`. */
@@ -57,6 +61,7 @@ export class RequestDispatcher {
   constructor(parts: DispatcherParts) {
     this.#parts = parts;
     this.#rate = new ChangeRate(parts);
+    this.#keyLocks = new KeyLocks(parts.scheduler);
     this.#smallRequests = new MemoryPool(parts.memory.share("smallRequestBytes"));
     this.#largeRequests = new MemoryPool(parts.memory.share("largeRequestBytes"));
   }
@@ -85,12 +90,18 @@ export class RequestDispatcher {
       receivedMs: scheduler.nowMs,
       pool,
       bytes,
+      hasAwaitedKey: false,
       run: () => this.#takingTurn(queued),
     };
     pool?.add(owner, bytes);
     this.#countHeartbeat(queued, 1);
     if (request.heartbeat !== undefined && scheduler.isAdmissionBehind) this.#postpone(queued);
     else scheduler.schedule(queued);
+  }
+
+  /** Gives the next request with the same idempotency key its turn. */
+  onResponded(request: Request): void {
+    this.#keyLocks.release(request);
   }
 
   /** Submits a heartbeat again when the state shows whether it is routine. In the queue it would wait for the changes of other brokers. */
@@ -101,14 +112,25 @@ export class RequestDispatcher {
     });
   }
 
-  /** Authenticates and admits a request, and executes it unless the rate of its principal delays it. */
+  /** Authenticates and admits a request, and executes it unless its idempotency key or the rate of its principal delays it. */
   *#takingTurn(queued: Queued): Steps<void> {
     const { request, receivedMs } = queued;
     const rate = this.#rate;
     let isDelayed = false;
     try {
-      const caller = this.#authenticate(request, rate.wasDelayed(queued));
+      if (queued.hasAwaitedKey && !this.#parts.leadership.isActive) {
+        // Without `nothingWritten`: the next leader may commit the earlier attempt.
+        request.responder.refuse(ErrorCode.NOT_CONTROLLER, notControllerMessage(-1));
+        return;
+      }
+      const caller = this.#authenticate(request, queued.hasAwaitedKey || rate.wasDelayed(queued));
       if (caller === null) return;
+      // Before the rate: a change that waits for its key must not hold up the delayed change that has the key.
+      if (!this.#keyLocks.acquire(request, caller.principal, queued)) {
+        queued.hasAwaitedKey = true;
+        isDelayed = true;
+        return;
+      }
       const executing = this.#executing(request, caller, receivedMs);
       if (!rate.appliesTo(request, caller)) return yield* executing;
       const admission = rate.admit(queued, caller, receivedMs);

@@ -43,6 +43,8 @@ export interface Request {
   /** True for the requests of brokers and for revocations, which the rate of their principal must not delay. */
   readonly isEssential: boolean;
   readonly heartbeat?: Heartbeat | undefined;
+  /** Only for an HTTP change. The request must call `RequestDispatcher.onResponded`. */
+  readonly idempotencyKey?: string | undefined;
   /** Estimates the memory that the request occupies in the queue. */
   memoryBytes(): number;
   /** Completes the body for its caller, and returns the steps that fill a cache for the following methods. */
