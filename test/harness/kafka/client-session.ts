@@ -117,6 +117,11 @@ export class ClientSession {
     await this.ask("delete", { topic });
   }
 
+  /** Deletes the committed messages of partition 0. Rejects with a TimeoutException if an unfenced replica keeps them. */
+  async deleteRecords(topic: string, timeoutMs: number): Promise<void> {
+    await this.ask("delete-records", { topic, timeoutMs }, timeoutMs + ANSWER_MARGIN_MS);
+  }
+
   /** The names of all topics except internal ones, sorted. */
   async listTopics(): Promise<string[]> {
     return ((await this.ask("topics")) as { topics: string[] }).topics;

@@ -7,7 +7,7 @@ import { prepareApacheTests } from "../../harness/kafka/apache-tests/prepare.ts"
 import { ApacheTestRunner } from "../../harness/kafka/apache-tests/test-runner.ts";
 import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import { packagedCommand } from "../../support/tarball.ts";
-import { CLASSES, methodsOf } from "./classes.ts";
+import { CLASSES, methodsOf, WITHOUT_EARLY_FENCING } from "./classes.ts";
 import { KNOWN_FAILURES } from "./known-failures.ts";
 
 /** The largest class has more than 120 cases, each with its own cluster. */
@@ -27,7 +27,14 @@ beforeAll(async () => {
   for (let index = 0; index < JVM_COUNT; index++) {
     const own = join(folder.path, `jvm-${index}`);
     mkdirSync(own);
-    idleRunners.push(new ApacheTestRunner({ classpath, command, folder: own }));
+    idleRunners.push(
+      new ApacheTestRunner({
+        classpath,
+        command,
+        folder: own,
+        withoutEarlyFencing: WITHOUT_EARLY_FENCING,
+      }),
+    );
   }
 });
 
@@ -49,8 +56,7 @@ test.concurrent.for(CLASSES)(
     for await (const { method, variant, error, output, hasCluster } of cases) {
       if (hasCluster) clusterCount += 1;
       const reason = known[method];
-      const mayPass = reason === undefined || reason.isOccasional === true;
-      if (error === null ? mayPass : reason?.error.test(error)) continue;
+      if (error === null ? reason === undefined : reason?.error.test(error)) continue;
       unexpected.push(`${method} ${variant}: ${error ?? "passes, but is a known failure"}`);
       process.stderr.write(output);
     }

@@ -4,8 +4,6 @@ interface KnownFailure {
   readonly reason: string;
   /** Matches the failure, so that the entry hides no other one. */
   readonly error: RegExp;
-  /** The method can also pass, depending on the random placement of replicas. */
-  readonly isOccasional?: boolean;
 }
 
 const JAVA_CLASS = {
@@ -29,16 +27,10 @@ function failsAt(line: number, reason: string): KnownFailure {
   return { reason, error: new RegExp(`^\\w+\\.(java|scala):${line} .*AssertionFailedError`) };
 }
 
-/** By class and method. Every variant of such a method fails, unless the failure is occasional. */
+/** By class and method. Every variant of such a method fails. */
 export const KNOWN_FAILURES: Readonly<Record<string, Readonly<Record<string, KnownFailure>>>> = {
   "kafka.api.PlaintextAdminIntegrationTest": {
     testIncrementalAlterAndDescribeGroupConfigs: failsAt(1157, TEXT_OF_4_3),
-    testReplicaCanFetchFromLogStartOffsetAfterDeleteRecords: {
-      reason:
-        "expects that a crashed broker is fenced once it has left an ISR, which the last replica of another partition is not",
-      error: /TimeoutException.* Call: deleteRecords/,
-      isOccasional: true,
-    },
   },
   "kafka.api.SaslSslAdminIntegrationTest": {
     testCreateTopicsResponseMetadataAndConfig: failsAt(607, CONFIGS_OF_4_3),

@@ -30,8 +30,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DeleteRecordsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -104,6 +106,9 @@ public final class Session {
             case "create" -> create(command, command.get("topic").asText());
             case "create-until-stopped" -> createUntilStopped(command, answer);
             case "delete" -> admin(command).deleteTopics(List.of(command.get("topic").asText())).all().get();
+            case "delete-records" -> admin(command).deleteRecords(
+                Map.of(new TopicPartition(command.get("topic").asText(), 0), RecordsToDelete.beforeOffset(-1)),
+                new DeleteRecordsOptions().timeoutMs(command.get("timeoutMs").asInt())).all().get();
             case "topics" -> admin(command).listTopics().names().get().stream().sorted()
                 .forEach(answer.putArray("topics")::add);
             case "describe" -> describe(command, answer);
