@@ -191,7 +191,7 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "Partitions stay offline, because the replica that could lead has lost its disk. See docs/operating/faults.md#replica-emptied."
+          summary: "Partitions stay offline, because the replica that could lead is probably emptied. See docs/operating/faults.md#replica-emptied."
       - alert: DiskFull
         expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="disk-full"} == 1 or increase(quorate_controller_faults_total{fault="disk-full"}[15m]) > 0)
         labels: { severity: critical }

@@ -93,9 +93,10 @@ quorate reassignment cancel
 quorate reassignment cancel orders 0
 quorate election preferred
 quorate election preferred orders 0
-quorate election unclean orders 0
-quorate election unclean orders 0 --leader 12
-quorate election unclean orders 0 --leader 14 --accept data-loss
+quorate election unclean
+quorate election unclean --command-config client.properties
+quorate election unclean orders --accept unknown-sizes
+quorate election unclean orders 0 --leader 12 --accept data-loss
 quorate feature list
 quorate feature upgrade metadata.version 4.1 --dry-run
 quorate feature downgrade group.version 0
@@ -162,15 +163,14 @@ const PERMANENT = {
   78: "an error that a restart cannot fix, such as invalid properties or the data of another cluster",
 };
 const CANCELLED = { 2: "with --wait: the operation was cancelled" };
-const PARTIAL = { 2: "the election has failed for some partitions" };
 
 /** The exit statuses that only one command has. */
 export const OWN_STATUSES: Readonly<Record<string, Readonly<Record<number, string>>>> = {
   "quorate controller": PERMANENT,
   "quorate container": PERMANENT,
   "quorate follow": PERMANENT,
-  "quorate election preferred": PARTIAL,
-  "quorate election unclean": PARTIAL,
+  "quorate election preferred": { 2: "the election has failed for some partitions" },
+  "quorate election unclean": { 2: "some partitions are still offline" },
   "quorate broker decommission": CANCELLED,
   "quorate rebalance": CANCELLED,
   "quorate topic alter": CANCELLED,

@@ -1203,9 +1203,10 @@ export class PoliciesEndpoints extends Area {
 
 export class ElectionsEndpoints extends Area {
   /**
-   * Elect leaders. PREFERRED elects the preferred leader. UNCLEAN elects the first active one
-   * of the candidates of a partition without a leader, and may lose records. Without
-   * partitions, the election covers every partition that needs one.
+   * Elect leaders. PREFERRED elects the preferred leader. UNCLEAN elects an active replica of
+   * a partition without a leader, as Kafka's ElectLeaders does, and may lose records. With
+   * leader_id it elects that broker, and refuses if another replica may have more records.
+   * Without partitions, the election covers every partition that needs one.
    * @returns The result for each partition.
    */
   elect(

@@ -986,10 +986,7 @@ export interface KafkaPartition {
         readonly problem: "failed" | "missing" | "emptied";
       }[]
     | undefined;
-  /**
-   * Only without a leader: the replicas in the order of an unclean election, the probably most
-   * complete one first.
-   */
+  /** Only without a leader: the replicas, the probably most complete one first. */
   readonly candidates?:
     | readonly {
         /** The id of the broker. */
@@ -3058,8 +3055,10 @@ export interface SetPolicyRequest {
 
 /**
  * The request body of electLeaders ("Elect leaders"). PREFERRED elects the preferred leader.
- * UNCLEAN elects the first active one of the candidates of a partition without a leader, and
- * may lose records. Without partitions, the election covers every partition that needs one.
+ * UNCLEAN elects an active replica of a partition without a leader, as Kafka's ElectLeaders
+ * does, and may lose records. With leader_id it elects that broker, and refuses if another
+ * replica may have more records. Without partitions, the election covers every partition
+ * that needs one.
  */
 export interface ElectLeadersRequest {
   /** PREFERRED elects the first replica if it is in sync. UNCLEAN can lose messages. */
@@ -3071,15 +3070,30 @@ export interface ElectLeadersRequest {
         readonly topic_name: string;
         /** The index of the partition in its topic. */
         readonly partition_id: number;
+        /**
+         * For leader_id: the current sizes of the replicas, as their brokers report them. They can
+         * show that an emptied replica has kept its data. Without them the controller compares the
+         * replicas by the order in which they left the ISR.
+         */
+        readonly log_sizes?:
+          | readonly {
+              /** The id of the broker. */
+              readonly broker_id: number;
+              /** The size of the replica on that broker. */
+              readonly size_bytes: number;
+            }[]
+          | null
+          | undefined;
       }[]
     | null
     | undefined;
   /** The broker to elect. Needs UNCLEAN and partitions. */
   readonly leader_id?: number | undefined;
   /**
-   * Allows a leader_id whose replica was emptied, or that has no replica if no other one is
-   * available. The partition restarts empty, and returning replicas discard their records.
-   * Default: false.
+   * Allows a leader_id that may have fewer records than a replica on another registered
+   * broker, or that has no replica if no other one is available. The other replicas discard
+   * the records that the leader lacks. A protected topic needs an exemption too. Default:
+   * false.
    */
   readonly accept_data_loss?: boolean | undefined;
 }

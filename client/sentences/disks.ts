@@ -1,7 +1,7 @@
 /** Failed and lost disks in words, for `quorate broker describe`, `why`, `doctor` and the console. */
 
 import type { KafkaBroker, KafkaPartition, KafkaReplicaCounts } from "../generated/types.ts";
-import { brokerState, counted } from "./words.ts";
+import { brokerList, brokerState, counted } from "./words.ts";
 
 type Problem = NonNullable<KafkaPartition["disk_problems"]>[number]["problem"];
 type Counts = KafkaReplicaCounts["brokers"][number];
@@ -10,7 +10,7 @@ type Counts = KafkaReplicaCounts["brokers"][number];
 export const DISK_PROBLEM_TEXTS: Readonly<Record<Problem, string>> = {
   failed: "in a failed log directory",
   missing: "in a log directory that the broker no longer has",
-  emptied: "emptied by the loss of a disk",
+  emptied: "in a new log directory, and probably emptied",
 };
 
 const REMEDIES: Readonly<Record<Problem, string>> = {
@@ -65,14 +65,10 @@ export function offlineRemedy(
       const isOnline = [undefined, "emptied"].includes(problemOf(id));
       return `broker ${id} ${isOnline ? "returns" : "has the replica in an online log directory"}`;
     });
-  // The controller replaces an emptied replica only when it could elect it, because the old disk may still return.
-  const [emptied] = candidates.filter((one) => problemOf(one.broker_id) === "emptied");
-  const isHeld = emptied && candidates.some((one) => one.is_awaited && one.is_active);
-  const command = `quorate election unclean ${partition.topic_name} ${partition.partition_id}`;
-  const condition =
-    isHeld && !emptied.is_active ? `broker ${emptied.broker_id} returns` : awaited.join(", or ");
-  return [
-    ...(condition === "" ? [] : [`The partition gets a leader when ${condition}.`]),
-    `\`${command}\` shows the other choices, which can lose records.`,
-  ].join(" ");
+  const command = `\`quorate election unclean ${partition.topic_name} ${partition.partition_id}\``;
+  if (awaited.length > 0)
+    return `The partition gets a leader when ${awaited.join(", or ")}. Otherwise ${command} shows the choices, which can lose records.`;
+  const absent = candidates.filter((one) => !one.is_active).map((one) => one.broker_id);
+  const start = absent.length > 0 ? `Start ${brokerList(absent)}, and run` : "Run";
+  return `The controller elects no replica by itself, because it cannot see which one has the most records. ${start} ${command}, which compares their logs.`;
 }

@@ -85,9 +85,9 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
   },
   "replica-emptied": {
     cause:
-      "Partitions stay offline, because the replica that could lead has lost its disk, and would erase the other replicas.",
+      "Partitions stay offline, because the replica that could lead is in a new log directory. If it is empty, it would erase the other replicas.",
     remedy:
-      "Start the brokers of the other replicas. If they will not return, `quorate election unclean <topic> <partition>` shows the candidates and elects one.",
+      "Start the brokers of all replicas, and run `quorate election unclean`. It compares the logs, and elects the most complete replica of each partition.",
   },
   "disk-full": {
     cause: "The disk is full.",

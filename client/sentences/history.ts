@@ -82,10 +82,15 @@ export function explainLeader(entries: readonly HistoryEntry[]): {
  * Kafka's rules, because the log does not state it. Null without a leader, or if the election is older than the history.
  */
 export function explainChoice(entries: readonly HistoryEntry[]): string | null {
-  const [before, after] =
-    entries.map(partitionsOf).find(([old, next]) => old?.leader_id !== next?.leader_id) ?? [];
+  const election = entries.find((entry) => {
+    const [old, next] = partitionsOf(entry);
+    return old?.leader_id !== next?.leader_id;
+  });
+  const [before, after] = election === undefined ? [] : partitionsOf(election);
   if (!after || after.leader_id < 0) return null;
   const { leader_id: leader, replica_ids: replicas, isr } = after;
+  if (election?.batch?.cause?.request?.startsWith("ChooseLeader"))
+    return `Broker ${leader} was chosen by an operator.`;
   const chosen = `Broker ${leader} was chosen as`;
   if (replicas.length === 1) return `${chosen} the only replica.`;
   if (before?.elr.includes(leader))
@@ -198,7 +203,10 @@ function writtenReasons(entry: HistoryEntry, broker: BrokerEvent | null): Reason
   ].flatMap((text) => (text ? { text, basis } : []));
 }
 
-function uncleanReason(before: Partition, { emptied_replicas: emptied = [] }: Partition): string {
+function uncleanReason(before: Partition, after: Partition): string {
+  const { leader_id: leader, emptied_replicas: emptied = [] } = after;
+  if (before.emptied_replicas?.includes(leader))
+    return "an unclean election chose a replica in a new log directory, which can lack records";
   const eligible = [...before.isr, ...before.elr, ...before.last_known_elr];
   const lost = emptied.filter((id) => eligible.includes(id));
   return lost.length === 0

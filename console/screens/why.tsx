@@ -78,27 +78,28 @@ export function WhyScreen({ topic, index }: { topic: string; index: number }) {
 function PartitionCommands({ partition }: { partition: KafkaPartition }) {
   const { topic_name, partition_id, replica_ids: replicas } = partition;
   const path = `${topicPath(topic_name)}/partitions/${partition_id}`;
-  const [task, type] =
+  const name = `${quoted(topic_name)} ${partition_id}`;
+  // Kafka's unclean election does not compare the logs, so the page offers only the command that does.
+  const election =
     partition.leader_id < 0
-      ? ["Elect an unclean leader (can lose messages)", "UNCLEAN"]
-      : ["Elect the preferred leader", "PREFERRED"];
+      ? { "Compare the replicas, and elect a leader": [quorate(`election unclean ${name}`)] }
+      : {
+          "Elect the preferred leader": [
+            curl("POST", "/elections", {
+              election_type: "PREFERRED",
+              partitions: [{ topic_name, partition_id }],
+            }),
+            kafkaTool(
+              "leader-election",
+              `--election-type PREFERRED --topic ${quoted(topic_name)} --partition ${partition_id}`,
+            ),
+          ],
+        };
   return (
     <Commands
       tasks={{
-        Explain: [quorate(`why ${quoted(topic_name)} ${partition_id}`), curlRead(path)],
-        [task]: [
-          ...(type === "UNCLEAN"
-            ? [quorate(`election unclean ${quoted(topic_name)} ${partition_id}`)]
-            : []),
-          curl("POST", "/elections", {
-            election_type: type,
-            partitions: [{ topic_name, partition_id }],
-          }),
-          kafkaTool(
-            "leader-election",
-            `--election-type ${type} --topic ${quoted(topic_name)} --partition ${partition_id}`,
-          ),
-        ],
+        Explain: [quorate(`why ${name}`), curlRead(path)],
+        ...election,
         "Reassign (edit the replicas)": [curl("PUT", `${path}/reassignment`, { replicas })],
       }}
     />

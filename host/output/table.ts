@@ -7,7 +7,7 @@ export function tableLines(
 ): string[] {
   const cells = [head, ...rows.map((row) => row.map(String))];
   const widths = head.map((_, column) =>
-    Math.max(...cells.map((row) => printable(row[column] ?? "").length)),
+    cells.reduce((width, row) => Math.max(width, printable(row[column] ?? "").length), 0),
   );
   return cells.map((row) =>
     row

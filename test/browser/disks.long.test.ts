@@ -50,11 +50,12 @@ test("the pages name missing, failed and emptied replicas, also after a restore"
     .poll(text)
     .toContain(`Broker 11 has a failed log directory (${directory("Spare")}).`);
   await show(page, "/brokers/11");
-  await expect.poll(text).toContain("Broker 11 has 1 replica emptied by the loss of a disk.");
+  await expect.poll(text).toContain("Broker 11 has 1 replica in a new log directory, and probably");
   await page.setViewportSize(PHONE);
   await expectAccessible(page, "disks-phone");
   await show(page, "/topics/orders/0");
-  await expect.poll(text).toContain("The partition gets a leader when broker 12 returns.");
+  await expect.poll(text).toContain("Start broker 12, and run");
+  expect(await text()).not.toContain("kafka-leader-election");
 
   const folder = makeTestFolder("disks");
   onTestFinished(folder.remove);

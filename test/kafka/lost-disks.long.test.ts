@@ -1,10 +1,11 @@
-/** Stock brokers that return with an empty disk. Apache's controllers lose all messages in the first scenario. */
+/** Stock brokers that return with a new disk. Apache's controllers lose all messages if it is empty. */
 
-import { mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { randomKafkaId } from "../harness/kafka/kafka-id.ts";
 import { type StockBroker, StockCluster } from "../harness/stock/stock-cluster.ts";
+import { runQuorate } from "../support/recovery.ts";
 
 const MESSAGES = 100;
 const POLL = { timeout: 300_000, interval: 250 };
@@ -41,25 +42,26 @@ describe.each(CASES)("brokers $version, ELR $elr", ({ version, elr, orders }) =>
     const configs = { "min.insync.replicas": "1" };
     await cluster.session.createTopic(topic, { partitions: 1, replicationFactor, configs });
     const partition = async () => (await cluster.client.partitions.get(topic, 0)).value;
-    const produce = async (prefix: string) => {
-      const { acknowledged } = await cluster.session.produce(topic, { count: MESSAGES, prefix });
-      expect(acknowledged).toEqual([[0, MESSAGES - 1]]);
+    const counts = new Map<string, number>();
+    const produce = async (prefix: string, count = MESSAGES) => {
+      const { acknowledged } = await cluster.session.produce(topic, { count, prefix });
+      expect(acknowledged).toEqual([[0, count - 1]]);
+      counts.set(prefix, count);
     };
     /** Expects that the topic accepts messages, and has exactly those of these prefixes before them. */
     const expectOnly = async (...prefixes: string[]) => {
       await produce("last");
-      const count = MESSAGES * (prefixes.length + 1);
+      const kept = [...prefixes, "last"].map((prefix) => [prefix, counts.get(prefix)!] as const);
+      const count = kept.reduce((sum, [, one]) => sum + one, 0);
       const { received } = await cluster.session.consume(topic, { group: topic, count });
-      const all = [...prefixes, "last"].map((prefix) => [prefix, [[0, MESSAGES - 1]]]);
+      const all = kept.map(([prefix, one]) => [prefix, [[0, one - 1]]]);
       expect(received).toEqual(Object.fromEntries(all));
     };
     const brokers = (await partition()).replica_ids.map((id) => cluster.broker(id));
     return { topic, partition, produce, expectOnly, brokers };
   }
 
-  async function replaceDisk(broker: StockBroker): Promise<void> {
-    await broker.kill();
-    rmSync(broker.dataFolder, { recursive: true });
+  function formatDisk(broker: StockBroker): void {
     mkdirSync(broker.dataFolder);
     writeFileSync(
       join(broker.dataFolder, "meta.properties"),
@@ -67,8 +69,27 @@ describe.each(CASES)("brokers $version, ELR $elr", ({ version, elr, orders }) =>
     );
   }
 
+  async function replaceDisk(broker: StockBroker): Promise<void> {
+    await broker.kill();
+    rmSync(broker.dataFolder, { recursive: true });
+    formatDisk(broker);
+  }
+
+  /** The output has single spaces. */
+  async function quorate(line: string): Promise<string> {
+    const { output } = await runQuorate(...line.split(" "), "--url", cluster.quorum.http!.url);
+    return output.replace(/\s+/g, " ");
+  }
+
+  /** Runs the command that `quorate status` prints with the fault. */
+  async function followRemedy(): Promise<string> {
+    const printed = async () => /replica-emptied\..*?`quorate (.*?)`/.exec(await quorate("status"));
+    await expect.poll(printed, POLL).not.toBeNull();
+    return quorate(`${(await printed())![1]} --yes`);
+  }
+
   test.for(orders)(
-    "the messages of the followers survive the loss of the leader's disk, if the brokers start in the order %s",
+    "the messages of the followers survive the loss of the leader's disk and the printed remedy, if the brokers start in the order %s",
     async (order) => {
       const { topic, partition, produce, expectOnly, brokers } = await createTopic(3);
       const [leader, stale, best] = brokers as [StockBroker, StockBroker, StockBroker];
@@ -88,27 +109,50 @@ describe.each(CASES)("brokers $version, ELR $elr", ({ version, elr, orders }) =>
         const broker = { leader, stale, best }[name]!;
         await broker.start();
         await broker.waitRunning(POLL.timeout);
-        if (leader.isAlive && best.isAlive) continue;
         const emptied = [{ broker_id: leader.nodeId, problem: "emptied" }];
         await expect
           .poll(partition, POLL)
           .toMatchObject({ leader_id: -1, ...(leader.isAlive && { disk_problems: emptied }) });
+        if (leader.isAlive && stale.isAlive && !best.isAlive)
+          expect(await followRemedy()).toContain(
+            `${topic} 0 still offline: broker ${best.nodeId} may have more`,
+          );
       }
-      await expect.poll(async () => (await partition()).isr.length, POLL).toBe(3);
-      // The preferred leader can take over again at any time, so only the history shows the election.
-      const history = await cluster.client.history.ofPartition(topic, 0).all();
-      const election = history
-        .flatMap(({ changes }) => changes)
-        .find(({ before }) => before?.type === "PARTITION" && before.leader_id < 0);
-      expect(election?.after).toMatchObject({
-        leader_id: best.nodeId,
-        emptied_replicas: [leader.nodeId],
-      });
+      expect(await followRemedy()).toContain(
+        `${topic} 0 elected broker ${best.nodeId} by the log sizes`,
+      );
       await cluster.recover();
       await expect.poll(partition, POLL).toMatchObject({ leader_id: leader.nodeId });
       await expectOnly("all", "two");
     },
   );
+
+  test("the printed remedy keeps all messages of a protected topic whose last in-sync replica was moved to a new disk", async () => {
+    const { topic, partition, produce, expectOnly, brokers } = await createTopic(2);
+    const [leader, stale] = brokers as [StockBroker, StockBroker];
+    await cluster.client.topics.protect(topic);
+    await produce("both");
+    await stale.stop();
+    await produce("one", 900);
+    await leader.stop();
+    const oldDisk = `${leader.dataFolder}-old`;
+    renameSync(leader.dataFolder, oldDisk);
+    formatDisk(leader);
+    for (const name of readdirSync(oldDisk).filter((one) => /-\d+$/.test(one)))
+      renameSync(join(oldDisk, name), join(leader.dataFolder, name));
+    for (const broker of [stale, leader]) {
+      await broker.start();
+      await broker.waitRunning(POLL.timeout);
+    }
+    const emptied = [{ broker_id: leader.nodeId, problem: "emptied" }];
+    await expect.poll(partition, POLL).toMatchObject({ leader_id: -1, disk_problems: emptied });
+
+    expect(await followRemedy()).toContain(
+      `${topic} 0 elected broker ${leader.nodeId} by the log sizes`,
+    );
+    await cluster.recover();
+    await expectOnly("both", "one");
+  });
 
   test("a healthy partition refills a new disk, and one without another replica restarts empty on command", async () => {
     const only = await createTopic(1);

@@ -49,8 +49,11 @@ export const brokerCalls = {
     name: ({ choice }) => (choice.acceptsDataLoss ? "ChooseLeaderWithDataLoss" : "ChooseLeader"),
     resources: ({ choice }) => [...new Set(choice.partitions.map(({ topic }) => `Topic:${topic}`))],
     permission: alterCluster,
-    *decide({ choice }, { parts, active, cause }) {
-      const decision = yield* decideChosenLeader(choice, active.scope.metadata.view());
+    *decide({ choice }, { parts, active, cause, caller, nowMs }) {
+      const view = active.scope.metadata.view();
+      const decision = yield* active.scope.policies.enforcing(view, { caller, nowMs }, (policies) =>
+        decideChosenLeader(choice, view, policies),
+      );
       const deadlineMs = parts.scheduler.nowMs + CHANGE_TIMEOUT_MS;
       return { ...withCause(decision, cause), deadlineMs };
     },

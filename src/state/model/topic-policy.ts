@@ -56,6 +56,8 @@ export interface PolicyGuard {
   checkingPartitions(name: string, before: number, after: number): Check;
   checkingFactor(name: string, before: number, after: number): Check;
   checkingDeletion(name: string, topicId: Uuid): Check;
+  /** For any other change that discards messages. `problem` says which ones. */
+  checkingDiscard(name: string, topicId: Uuid, problem: string): Check;
   /** For valid changes of any resource. Later checks assume that the accepted ones are made. */
   checkingConfigs(
     resource: { readonly resourceType: number; readonly resourceName: string },

@@ -3,73 +3,127 @@
 import * as v from "valibot";
 import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
-import { mapSteps, type Steps } from "../../base/steps.ts";
-import { int32, listOf, shortText } from "../../limits/call-input.ts";
+import type { Steps } from "../../base/steps.ts";
+import { int32, listOf, natural, shortText } from "../../limits/call-input.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { type Decision, errorFields } from "../model/decision.ts";
-import { type MetadataView, NO_LEADER, type PartitionAt } from "../model/metadata-view.ts";
-import { isEmptied, ranked } from "../model/survivors.ts";
+import {
+  type MetadataView,
+  NO_LEADER,
+  type PartitionAt,
+  type PartitionState,
+} from "../model/metadata-view.ts";
+import { isEmptied, leftIsrEpoch, ranked } from "../model/survivors.ts";
+import type { PolicyGuard } from "../model/topic-policy.ts";
 import { findPartition, NOT_NEEDED } from "./decide-elect-leaders.ts";
 import { isActive, isDirectoryOnline } from "./leader-election.ts";
+import { brokersText } from "./obstacles.ts";
 import { type PartitionTarget, partitionChange } from "./partition-change.ts";
 import { assignmentRefusal, defaultDirectory } from "./replica-assignment.ts";
+import { syncOrderOf, truncatedBy } from "./replica-evidence.ts";
 import { TopicRuleCache } from "./topic-rules.ts";
+
+/** For one partition. Each replica searches them within one step. */
+export const MAX_LOG_SIZES = 100;
+
+const CHOSEN_PARTITION = v.object({
+  topic: shortText,
+  partitionIndex: int32,
+  /** What the caller has measured. The controller sees no logs. */
+  logSizes: v.optional(
+    v.pipe(listOf(v.object({ brokerId: int32, bytes: natural })), v.maxLength(MAX_LOG_SIZES)),
+  ),
+});
+type ChosenPartition = v.InferOutput<typeof CHOSEN_PARTITION>;
 
 export const LEADER_CHOICE = v.object({
   leaderId: int32,
-  /** Allows a leader without data: an emptied replica, or a broker that has no replica. */
+  /** Allows a leader that has no replica, or may have fewer messages than a replica on another registered broker. */
   acceptsDataLoss: v.boolean(),
   partitions: v.pipe(
-    listOf(v.object({ topic: shortText, partitionIndex: int32 })),
+    listOf(CHOSEN_PARTITION),
     // Two records that are based on the same state would not fit each other.
-    v.check((all) => new Set(all.map((one) => JSON.stringify(one))).size === all.length),
+    v.check(
+      (all) => new Set(all.map((one) => `${one.partitionIndex}/${one.topic}`)).size === all.length,
+    ),
   ),
 });
 type LeaderChoice = v.InferOutput<typeof LEADER_CHOICE>;
 
-type Result = LeaderChoice["partitions"][number] & ReturnType<typeof errorFields>;
+type Result = Omit<ChosenPartition, "logSizes"> & ReturnType<typeof errorFields>;
 
 /**
- * Error codes for a partition: UNKNOWN_TOPIC_OR_PARTITION, ELECTION_NOT_NEEDED (it has a leader), ELIGIBLE_LEADERS_NOT_AVAILABLE
- * (the broker or its directory is offline), POLICY_VIOLATION (the broker has no data), INVALID_REPLICA_ASSIGNMENT.
+ * Error codes for a partition: UNKNOWN_TOPIC_OR_PARTITION, ELECTION_NOT_NEEDED (it has a leader),
+ * ELIGIBLE_LEADERS_NOT_AVAILABLE (the broker or its directory is offline), POLICY_VIOLATION (the choice discards
+ * messages, and that is not accepted or the topic is protected), INVALID_REPLICA_ASSIGNMENT.
  */
 export function* decideChosenLeader(
-  choice: LeaderChoice,
+  { leaderId, acceptsDataLoss, partitions }: LeaderChoice,
   view: MetadataView,
+  policies?: PolicyGuard,
 ): Steps<Decision<{ results: Result[] }>> {
   const rules = new TopicRuleCache(view);
   const records: NewRecord[] = [];
-  const elect = (at: PartitionAt | Refusal): Refusal | null => {
+  function* electing({ topic, partitionIndex, logSizes }: ChosenPartition): Steps<Refusal | null> {
+    const at = findPartition(view, view.topicByName(topic), topic, partitionIndex);
     if (at instanceof Refusal) return at;
-    const target = targetOf(view, at, choice);
+    const target = targetOf(view, at, leaderId);
     if (target instanceof Refusal) return target;
-    const changeRules = { ...rules.changeRules(at.topicId, at.partition), chosen: choice.leaderId };
+    const loss = lossOf(view, at.partition, leaderId, logSizes);
+    if (loss !== null && !acceptsDataLoss) return notAccepted(loss);
+    if (loss !== null && policies !== undefined) {
+      const refusal = yield* policies.checkingDiscard(topic, at.topicId, loss);
+      if (refusal !== null) return refusal;
+    }
+    const changeRules = { ...rules.changeRules(at.topicId, at.partition), chosen: leaderId };
     const record = partitionChange(at.partition, target, changeRules);
     if (record !== null) records.push(record);
     return null;
-  };
-  const results = yield* mapSteps(choice.partitions, ({ topic, partitionIndex }) => {
-    const at = findPartition(view, view.topicByName(topic), topic, partitionIndex);
-    return { topic, partitionIndex, ...errorFields(elect(at)) };
-  });
+  }
+  const results: Result[] = [];
+  for (const chosen of partitions) {
+    if (results.length > 0) yield;
+    const { topic, partitionIndex } = chosen;
+    results.push({ topic, partitionIndex, ...errorFields(yield* electing(chosen)) });
+  }
   return { records, atomic: false, response: { results } };
+}
+
+/** Says which messages the leader would discard; null if no replica is known to have more. */
+function lossOf(
+  view: MetadataView,
+  partition: PartitionState,
+  leaderId: number,
+  logSizes: ChosenPartition["logSizes"] = [],
+): string | null {
+  if (!partition.replicas.includes(leaderId))
+    return `broker ${leaderId} has no replica, so the partition would restart empty`;
+  const replicas = partition.replicas
+    .filter((brokerId) => view.broker(brokerId) !== null)
+    .map((brokerId) => ({
+      brokerId,
+      isEmptied: isEmptied(partition, brokerId),
+      syncOrder: syncOrderOf(partition, brokerId, leftIsrEpoch(partition, brokerId)),
+      bytes: logSizes.find((one) => one.brokerId === brokerId)?.bytes,
+    }));
+  const truncated = truncatedBy(leaderId, replicas).map(({ brokerId }) => brokerId);
+  if (truncated.length === 0) return null;
+  return `${brokersText(truncated)} may have messages that broker ${leaderId} lacks, and would discard them`;
 }
 
 function targetOf(
   view: MetadataView,
   { topicId, partitionIndex, partition }: PartitionAt,
-  { leaderId, acceptsDataLoss }: LeaderChoice,
+  leaderId: number,
 ): PartitionTarget | Refusal {
   const { replicas, removingReplicas } = partition;
   if (partition.leader !== NO_LEADER) return NOT_NEEDED;
   if (!isActive(view, leaderId)) return unavailable(`Broker ${leaderId} is not active.`);
   const target = { topicId, partitionIndex };
   if (replicas.includes(leaderId)) {
-    if (!isDirectoryOnline(view, partition, leaderId))
-      return unavailable(`The replica on broker ${leaderId} is in a failed or missing directory.`);
-    return acceptsDataLoss || !isEmptied(partition, leaderId)
+    return isDirectoryOnline(view, partition, leaderId)
       ? target
-      : losesData(`The replica on broker ${leaderId} was emptied`);
+      : unavailable(`The replica on broker ${leaderId} is in a failed or missing directory.`);
   }
   const survivor = ranked(partition).find(
     (id) =>
@@ -79,7 +133,6 @@ function targetOf(
     const message = `Broker ${leaderId} has no replica. Elect broker ${survivor}, which is active and has one.`;
     return new Refusal(ErrorCode.POLICY_VIOLATION, message);
   }
-  if (!acceptsDataLoss) return losesData(`Broker ${leaderId} has no replica`);
   // The leader replaces the least complete replica. A reassignment ends, because there is nothing left to copy.
   const wanted = replicas.filter((id) => !removingReplicas.includes(id));
   const replaced = ranked(partition, wanted).at(-1);
@@ -98,7 +151,7 @@ function unavailable(message: string): Refusal {
   return new Refusal(ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE, message);
 }
 
-function losesData(reason: string): Refusal {
-  const message = `${reason}, so the partition would restart empty. To allow that, add --accept data-loss (accept_data_loss over HTTP).`;
+function notAccepted(loss: string): Refusal {
+  const message = `This choice can lose messages: ${loss}. To allow that, add --accept data-loss (accept_data_loss over HTTP).`;
   return new Refusal(ErrorCode.POLICY_VIOLATION, message);
 }

@@ -86,7 +86,7 @@ export function leaderlessReason(view: MetadataView, partition: PartitionState):
     (awaited.length > 0 ? awaited : candidates).map(({ brokerId }) => brokerId),
     (id) => offlineReason(view, partition, id) ?? `The replica on broker ${id} may lack messages.`,
   );
-  return `The partition has no leader. ${reasons} If no complete replica will return, run \`quorate election unclean <topic> <partition>\`, which can lose messages. If all replicas are gone, the messages are lost: add \`--leader <id> --accept data-loss\` to restart the partition empty, or delete the topic.`;
+  return `The partition has no leader. ${reasons} If no complete replica will return, \`quorate election unclean <topic> <partition>\` compares the others, and names the choices. If all replicas are gone, the messages are lost: add \`--leader <id> --accept data-loss\` to restart the partition empty, or delete the topic.`;
 }
 
 /** The sentences about the first brokers, and the number of the others. */

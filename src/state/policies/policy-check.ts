@@ -119,10 +119,14 @@ export class PolicyCheck implements PolicyGuard {
   }
 
   checkingDeletion(topic: string, topicId: Uuid): Steps<Refusal | null> {
+    return this.checkingDiscard(topic, topicId, "deleting it discards all its messages");
+  }
+
+  checkingDiscard(topic: string, topicId: Uuid, problem: string): Steps<Refusal | null> {
     const protecting = this.#selecting(topic).filter((one) => this.#protects(one, topicId));
     return this.#judging(protecting, function* () {
       yield;
-      return { topic, problem: "deleting it discards all its messages", isProtection: true };
+      return { topic, problem, isProtection: true };
     });
   }
 

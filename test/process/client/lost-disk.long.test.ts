@@ -13,6 +13,11 @@ test("the messages of the followers survive the loss of the leader's disk, twice
     await deployment.createCluster(),
     1,
   );
+  const states = async () =>
+    (await fleet.client.partitions.list("orders").all()).map(
+      ({ candidates = [], disk_problems = [] }) =>
+        `${candidates.filter((one) => one.is_active).length} active, ${disk_problems.map((one) => one.problem)}`,
+    );
   for (const order of [
     [101, 102, 103],
     [103, 102, 101],
@@ -29,6 +34,11 @@ test("the messages of the followers survive the loss of the leader's disk, twice
     fleet.wipe(101);
     await deployment.abortObject((await fleet.client.quorum.get()).value.leader_id);
     for (const id of order) await fleet.start(id);
+    await context.expect
+      .poll(states, { timeout: 120_000 })
+      .toEqual(Array(3).fill("3 active, emptied"));
+    // These brokers report no sizes.
+    await fleet.shell("quorate election unclean --accept unknown-sizes --yes");
     context.expect(await fleet.verify([101, 102, 103])).toBeGreaterThan(0);
   }
 }, 600_000);

@@ -5,32 +5,20 @@ import { NO_RETENTION } from "../controller/storage/snapshot-cluster.ts";
 import { RestartCluster } from "./restart-cluster.ts";
 
 const NEW_DISK = "NewDirectoryAAAAAAAAAA";
-const PARTITION = [{ topic_name: "t", partition_id: 0 }];
+/** These brokers report no sizes. */
+const ELECTION = "election unclean --accept unknown-sizes --yes";
 
 async function startWithTopic(replicas: number[], { elr = false, properties = {} } = {}) {
   const cluster = await RestartCluster.start({ properties, metadataVersion: elr ? 26 : 25 });
   const { client } = cluster;
   await client.topics.delete("orders");
   await cluster.createTopic("t", 1, replicas);
-  const topicId = (await client.topics.get("t")).value.topic_id!;
   return {
     cluster,
     client,
     partition: async () => (await client.partitions.get("t", 0)).value,
-    async stop(...ids: number[]) {
-      for (const id of ids) {
-        const broker_epoch = cluster.running.get(id)!;
-        const request = { current_metadata_offset: 0, want_fence: true, want_shut_down: true };
-        await client.brokers.heartbeat(id, { broker_epoch, ...request });
-        cluster.running.delete(id);
-      }
-    },
-    async assign(id: number, directory_id: string) {
-      await client.brokers.assignDirectories(id, {
-        broker_epoch: cluster.running.get(id)!,
-        partitions: [{ topic_id: topicId, partition_id: 0, directory_id }],
-      });
-    },
+    stop: (...ids: number[]) => cluster.stop(...ids),
+    assign: (id: number, directory: string) => cluster.assignAll(id, "t", directory),
   };
 }
 
@@ -57,17 +45,21 @@ describe.each([{ elr: false }, { elr: true }])("with ELR $elr", (options) => {
     [[12, 13, 11]],
     [[13, 11, 12]],
     [[13, 12, 11]],
-  ])("only the best survivor leads when the brokers start in the order %j", async (order) => {
-    const { cluster, stop, assign, partition } = await startWithTopic([11, 12, 13], options);
-    await stop(12, 13, 11);
-    expect((await partition()).elr).toEqual(options.elr ? [11] : []);
-    for (const id of order) {
-      await cluster.register(id, id === 11 ? [NEW_DISK] : undefined);
-      if (id === 11) await assign(11, NEW_DISK);
-      const isElectable = cluster.running.has(11) && cluster.running.has(13);
-      expect((await partition()).leader_id).toBe(isElectable ? 13 : -1);
-    }
-  });
+  ])(
+    "no replica leads without an operator when the brokers start in the order %j",
+    async (order) => {
+      const { cluster, stop, assign, partition } = await startWithTopic([11, 12, 13], options);
+      await stop(12, 13, 11);
+      expect((await partition()).elr).toEqual(options.elr ? [11] : []);
+      for (const id of order) {
+        await cluster.register(id, id === 11 ? [NEW_DISK] : undefined);
+        if (id === 11) await assign(11, NEW_DISK);
+        expect((await partition()).leader_id).toBe(-1);
+      }
+      await cluster.command(ELECTION);
+      expect((await partition()).leader_id).toBe(13);
+    },
+  );
 });
 
 test("the history survives a snapshot, the cleaning of the log, the loss of each controller's log, and a failover", async () => {
@@ -87,86 +79,35 @@ test("the history survives a snapshot, the cleaning of the log, the loss of each
   expect((await partition()).candidates).toEqual(candidates);
   expect(await faultsOf(cluster)).toEqual(["replica-emptied: broker 11"]);
   await cluster.register(13);
+  await cluster.command(ELECTION);
   expect((await partition()).leader_id).toBe(13);
 });
 
-test("a fault and the commands name the emptied replica until the best survivor returns", async () => {
-  const { cluster, client } = await withEmptiedLeader();
+test("a fault and the commands name the emptied replica and the remedy, until an operator elects a leader", async () => {
+  const { cluster } = await withEmptiedLeader();
+  const say = async (line: string) => (await cluster.command(line)).join(" ").replace(/\s+/g, " ");
   await cluster.run(2);
-  expect(await faultsOf(cluster)).toEqual(["replica-emptied: broker 11"]);
   expect(await cluster.command("why t 0")).toContain(
-    "The replica on broker 11 is emptied by the loss of a disk. An emptied replica is copied again from the leader of its partition. The partition gets a leader when broker 13 returns. `quorate election unclean t 0` shows the other choices, which can lose records.",
+    "The replica on broker 11 is in a new log directory, and probably emptied. An emptied replica is copied again from the leader of its partition. The controller elects no replica by itself, because it cannot see which one has the most records. Start broker 13, and run `quorate election unclean t 0`, which compares their logs.",
   );
   expect(await cluster.command("broker describe 11")).toContain(
-    "Disk problem    Broker 11 has 1 replica emptied by the loss of a disk. An emptied replica is copied again from the leader of its partition.",
+    "Disk problem    Broker 11 has 1 replica in a new log directory, and probably emptied. An emptied replica is copied again from the leader of its partition.",
   );
+  for (const command of ["status", "doctor"])
+    expect(await say(command)).toContain(
+      "Start the brokers of all replicas, and run `quorate election unclean`.",
+    );
 
   await cluster.register(13);
   await cluster.run(2);
+  expect(await faultsOf(cluster)).toEqual(["replica-emptied: broker 11"]);
+  expect(await say("why t 0")).toContain("records. Run `quorate election unclean t 0`, which");
+  await cluster.command(ELECTION);
+  await cluster.run(2);
   expect(await faultsOf(cluster)).toEqual([]);
-  const [election] = await client.history.ofPartition("t", 0).all();
-  expect(election?.batch?.cause).toEqual({ reason: "emptied-replica" });
-  expect(await cluster.command("why t 0")).toContain(
-    "Broker 13 became the leader, because the replica on broker 11 lost its disk, and an unclean election chose one with data, which can lack the newest records.",
+  expect(await say("why t 0")).toContain(
+    "Broker 13 became the leader, because the replica on broker 11 lost its disk, and an unclean election chose one with data, which can lack the newest records",
   );
-});
-
-test("election unclean shows the candidates, and elects the best active one", async () => {
-  const { cluster, partition } = await withEmptiedLeader();
-  expect(await cluster.command("election unclean t 0 --yes")).toEqual([
-    0,
-    "TOPIC  PARTITION  RESULT",
-    "t      0          elected",
-  ]);
-  expect(cluster.notes.map((line) => line.split(/ {2,}/))).toEqual([
-    ["Candidates, probably the most complete first:"],
-    ["PARTITION", "BROKER", "LEFT THE ISR", "STATE"],
-    ["t/0", "13", expect.stringMatching(/^partition epoch 2, \d{4}-/), "not active"],
-    ["t/0", "12", expect.stringMatching(/^partition epoch 1, \d{4}-/), "active"],
-    ["t/0", "11", "still in it", "active; emptied by the loss of a disk"],
-    [expect.stringContaining("kafka-transactions.sh find-hanging")],
-  ]);
-  expect((await partition()).leader_id).toBe(12);
-});
-
-test("a chosen leader must be available, and needs consent if it has no data", async () => {
-  const { cluster, client, partition } = await withEmptiedLeader();
-  await cluster.register(14);
-  const choose = async (leader_id: number, accept_data_loss = false) => {
-    const request = { partitions: PARTITION, leader_id, accept_data_loss };
-    const { value } = await client.elections.elect({ election_type: "UNCLEAN", ...request });
-    return value.data.map(({ error, message }) => error && `${error}: ${message}`)[0];
-  };
-  expect(await choose(13, true)).toBe("ELIGIBLE_LEADERS_NOT_AVAILABLE: Broker 13 is not active.");
-  expect(await choose(14, true)).toBe(
-    "POLICY_VIOLATION: Broker 14 has no replica. Elect broker 12, which is active and has one.",
-  );
-  expect(await choose(11)).toMatch(/^POLICY_VIOLATION: The replica on broker 11 was emptied, so/);
-  expect((await partition()).leader_id).toBe(-1);
-  expect(await choose(11, true)).toBeNull();
-  expect(await partition()).toMatchObject({ leader_id: 11, isr: [11], replica_ids: [11, 12, 13] });
-  expect(await choose(12)).toMatch(/^ELECTION_NOT_NEEDED/);
-  for (const incomplete of [
-    { election_type: "PREFERRED", partitions: PARTITION, leader_id: 12 },
-    { election_type: "UNCLEAN", leader_id: 12 },
-    { election_type: "UNCLEAN", partitions: PARTITION, accept_data_loss: true },
-  ] as const)
-    await expect(client.elections.elect(incomplete)).rejects.toMatchObject({ status: 400 });
-});
-
-test("--leader elects a survivor that is not the best one", async () => {
-  const { cluster, stop, partition } = await startWithTopic([11, 12, 13]);
-  await stop(12, 13, 11);
-  for (const id of [12, 13]) await cluster.register(id);
-  await cluster.command("election unclean t --leader 12 --yes");
-  expect(await partition()).toMatchObject({ leader_id: 12, isr: [12] });
-});
-
-test("a restart on a new broker replaces the least complete replica", async () => {
-  const { cluster, stop, partition } = await startWithTopic([11, 12], { elr: true });
-  await stop(12, 11);
-  await cluster.command("election unclean t --leader 13 --accept data-loss --yes");
-  expect(await partition()).toMatchObject({ leader_id: 13, replica_ids: [13, 11], elr: [] });
 });
 
 test.each([false, true])(
@@ -179,13 +120,14 @@ test.each([false, true])(
     await cluster.run(2);
     expect((await operation())?.blockers[0]?.reason).toContain("--leader <id> --accept data-loss");
     expect((await cluster.command("election unclean t 0 --yes")).at(-1)).toContain(
-      "no replica with data is available; to restart the partition empty, add --leader <id> --accept data-loss",
+      "still offline: no replica is available",
     );
+    expect(cluster.notes.at(-1)).toContain("--leader <id> --accept data-loss");
     expect((await cluster.command("election unclean t 0 --leader 12 --yes"))[0]).toBe(2);
 
     if (isReassigned) await client.reassignments.start("t", 0, [12]);
-    const choice = isReassigned ? "" : " --leader 12 --accept data-loss";
-    expect((await cluster.command(`election unclean t 0 --yes${choice}`))[0]).toBe(0);
+    const restart = "election unclean t 0 --leader 12 --accept data-loss --yes";
+    expect((await cluster.command(restart))[0]).toBe(0);
     await cluster.run(10);
     expect(await partition()).toMatchObject({ leader_id: 12, replica_ids: [12] });
     expect((await operation())?.state).toBe("completed");

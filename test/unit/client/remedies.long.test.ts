@@ -150,8 +150,10 @@ describe("an operation", () => {
     ["starting the broker", (s: Started) => s.restart(11)],
     [
       "an unclean election",
-      (s: Started, text: string) =>
-        s.follow(text.replace("<partition>", "0 --yes"), "election unclean"),
+      async (s: Started, text: string) => {
+        const choices = await s.follow(text, "election unclean");
+        return s.follow(choices, "election unclean", { partition: "0 --yes", id: 12 });
+      },
     ],
     ["deleting the topic", (s: Started) => s.say("topic delete t --yes")],
   ])(

@@ -7,6 +7,8 @@ import { LiveGateway, type LiveOptions, WITH_AUTHORIZER } from "../gateway/live-
 import { liveClient } from "./live-client.ts";
 
 const RACKS: Readonly<Record<number, string>> = { 11: "a", 12: "a", 13: "b" };
+/** In one request. */
+const MAX_ASSIGNMENTS = 250;
 
 export class RestartCluster {
   /** What the last command has printed to standard error. */
@@ -41,8 +43,8 @@ export class RestartCluster {
     return cluster;
   }
 
-  async register(id: number, logDirs = [`Directory${id}AAAAAAAAAAA`]): Promise<void> {
-    const listeners = [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092 }];
+  async register(id: number, logDirs = [`Directory${id}AAAAAAAAAAA`], port = 9092): Promise<void> {
+    const listeners = [{ name: "PLAINTEXT", host: "127.0.0.1", port }];
     const { value } = await this.client.brokers.register({
       broker_id: id,
       listeners,
@@ -51,6 +53,26 @@ export class RestartCluster {
     });
     this.running.set(id, value.broker_epoch);
     await this.run(0);
+  }
+
+  /** Shuts the brokers down, one after the other. */
+  async stop(...ids: number[]): Promise<void> {
+    for (const id of ids) {
+      const request = { current_metadata_offset: 0, want_fence: true, want_shut_down: true };
+      await this.client.brokers.heartbeat(id, { broker_epoch: this.running.get(id)!, ...request });
+      this.running.delete(id);
+    }
+  }
+
+  /** Reports that the broker has all partitions of the topic in that directory. */
+  async assignAll(id: number, topic: string, directory_id: string): Promise<void> {
+    const { topicId: topic_id, partitionCount: length } = this.#view().topicByName(topic)!;
+    const all = Array.from({ length }, (_, i) => ({ topic_id, partition_id: i, directory_id }));
+    while (all.length > 0)
+      await this.client.brokers.assignDirectories(id, {
+        broker_epoch: this.running.get(id)!,
+        partitions: all.splice(0, MAX_ASSIGNMENTS),
+      });
   }
 
   async createTopic(name: string, minIsr: number, ...replicas: number[][]): Promise<void> {

@@ -2,16 +2,34 @@
 
 import * as v from "valibot";
 import { MAX_CALL_ITEMS } from "../../../src/limits/call-input.ts";
+import { MAX_LOG_SIZES } from "../../../src/state/partitions/decide-chosen-leader.ts";
 import { kafkaError, requireNoError } from "../http/kafka-error.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
-import { boolean, fields, int32, listOf, oneOf, text } from "../routing/input.ts";
+import { boolean, fields, int32, listOf, offset, oneOf, text } from "../routing/input.ts";
 import { ALTER_CLUSTER, type Route, route } from "../routing/route.ts";
 import { TOPIC_SCHEMAS } from "../schemas/topic-schemas.ts";
 import { resultJson, withoutDuplicatePartitions } from "./reassignments.ts";
 import { TIMEOUT_MS } from "./topics.ts";
 
 const ELECTION_TYPES = ["PREFERRED", "UNCLEAN"] as const;
-const INCOMPLETE_CHOICE = `leader_id needs the election_type UNCLEAN and a list of at most ${MAX_CALL_ITEMS} partitions, and accept_data_loss needs leader_id.`;
+const INCOMPLETE_CHOICE = `leader_id needs the election_type UNCLEAN and a list of at most ${MAX_CALL_ITEMS} partitions, and accept_data_loss and log_sizes need leader_id.`;
+
+const LOG_SIZE = fields({
+  broker_id: int32,
+  size_bytes: v.pipe(offset, v.description("The size of the replica on that broker.")),
+});
+const PARTITION = fields({
+  topic_name: text(249),
+  partition_id: int32,
+  log_sizes: v.optional(
+    v.pipe(
+      listOf(LOG_SIZE, MAX_LOG_SIZES),
+      v.description(
+        "For leader_id: the current sizes of the replicas, as their brokers report them. They can show that an emptied replica has kept its data. Without them the controller compares the replicas by the order in which they left the ISR.",
+      ),
+    ),
+  ),
+});
 
 const elect = route({
   method: "POST",
@@ -21,16 +39,11 @@ const elect = route({
   tag: "Partitions",
   summary: "Elect leaders",
   description:
-    "PREFERRED elects the preferred leader. UNCLEAN elects the first active one of the candidates of a partition without a leader, and may lose records. Without partitions, the election covers every partition that needs one.",
+    "PREFERRED elects the preferred leader. UNCLEAN elects an active replica of a partition without a leader, as Kafka's ElectLeaders does, and may lose records. With leader_id it elects that broker, and refuses if another replica may have more records. Without partitions, the election covers every partition that needs one.",
   body: fields({
     election_type: oneOf(ELECTION_TYPES),
     partitions: v.optional(
-      v.nullable(
-        v.pipe(
-          listOf(fields({ topic_name: text(249), partition_id: int32 })),
-          withoutDuplicatePartitions(),
-        ),
-      ),
+      v.nullable(v.pipe(listOf(PARTITION), withoutDuplicatePartitions())),
       null,
     ),
     leader_id: v.optional(
@@ -40,7 +53,7 @@ const elect = route({
       v.pipe(
         boolean,
         v.description(
-          "Allows a leader_id whose replica was emptied, or that has no replica if no other one is available. The partition restarts empty, and returning replicas discard their records.",
+          "Allows a leader_id that may have fewer records than a replica on another registered broker, or that has no replica if no other one is available. The other replicas discard the records that the leader lacks. A protected topic needs an exemption too.",
         ),
       ),
       false,
@@ -59,7 +72,8 @@ const elect = route({
   async handle(call) {
     const { election_type: type, partitions, leader_id: leaderId } = call.body;
     const { accept_data_loss: acceptsDataLoss } = call.body;
-    if (leaderId !== undefined || acceptsDataLoss) {
+    const hasSizes = partitions?.some((one) => one.log_sizes !== undefined);
+    if (leaderId !== undefined || acceptsDataLoss || hasSizes) {
       if (
         leaderId === undefined ||
         type !== "UNCLEAN" ||
@@ -70,6 +84,10 @@ const elect = route({
       const named = partitions.map((one) => ({
         topic: one.topic_name,
         partitionIndex: one.partition_id,
+        logSizes: (one.log_sizes ?? []).map(({ broker_id: brokerId, size_bytes: bytes }) => ({
+          brokerId,
+          bytes,
+        })),
       }));
       const choice = { leaderId, acceptsDataLoss, partitions: named };
       const { results } = await call.quorumClient.call("choose-leader", { choice });

@@ -84,9 +84,7 @@ const KafkaPartition = item("KafkaPartition", {
   candidates: v.optional(
     v.pipe(
       v.array(Candidate),
-      v.description(
-        "Only without a leader: the replicas in the order of an unclean election, the probably most complete one first.",
-      ),
+      v.description("Only without a leader: the replicas, the probably most complete one first."),
     ),
   ),
 });

@@ -72,7 +72,7 @@ test.each([
   [
     11,
     { wantFence: true },
-    "The partition has no leader. Broker 11 is fenced. Start it again. If no complete replica will return, run `quorate election unclean <topic> <partition>`, which can lose messages. If all replicas are gone, the messages are lost: add `--leader <id> --accept data-loss` to restart the partition empty, or delete the topic.",
+    "The partition has no leader. Broker 11 is fenced. Start it again. If no complete replica will return, `quorate election unclean <topic> <partition>` compares the others, and names the choices. If all replicas are gone, the messages are lost: add `--leader <id> --accept data-loss` to restart the partition empty, or delete the topic.",
   ],
 ])("after broker %i has sent %j, one move is blocked and the other starts", (id, beat, reason) => {
   const moving = new MovingCluster([[11], [12]]);

@@ -1,0 +1,74 @@
+// The evidence that `quorate election unclean` shows before it asks.
+
+import type { KafkaPartition, QuorateClient } from "../../client/quorate-client.ts";
+import { DISK_PROBLEM_TEXTS } from "../../client/sentences/disks.ts";
+import { grouped } from "../../client/sentences/words.ts";
+import { tableLines } from "../../host/output/table.ts";
+import { timeText } from "../command/moment.ts";
+import type { Obstacle, Replica } from "./leader-choice.ts";
+
+export interface Proposal {
+  readonly partition: KafkaPartition;
+  readonly replicas: readonly Replica[];
+  /** The id of the leader, or why there is none. */
+  readonly choice: number | Obstacle;
+}
+
+/** The partitions whose rows have times. Each costs a read of its history. */
+const MAX_TIMED = 20;
+
+/** One row for each replica of each partition. */
+export async function candidateTable(
+  client: QuorateClient,
+  proposals: readonly Proposal[],
+): Promise<string[]> {
+  const times = await Promise.all(
+    proposals.slice(0, MAX_TIMED).map(({ partition }) => readEpochTimes(client, partition)),
+  );
+  return tableLines(
+    ["PARTITION", "BROKER", "LOG BYTES", "LEFT THE ISR", "CHOSEN", "STATE"],
+    proposals.flatMap((proposal, i) => candidateRows(proposal, times[i])),
+  );
+}
+
+/** The time in ms of each recent partition epoch. */
+async function readEpochTimes(client: QuorateClient, partition: KafkaPartition) {
+  // The history needs further permissions, and may be cleaned. The epochs still show the order.
+  const entries = await client.history
+    .ofPartition(partition.topic_name, partition.partition_id)
+    .first()
+    .then(
+      ({ value }) => value.data,
+      () => [],
+    );
+  return new Map(
+    entries.flatMap(({ changes, batch }) =>
+      changes.flatMap(({ after }) =>
+        after?.type === "PARTITION" ? [[after.partition_epoch, batch?.timestamp_ms] as const] : [],
+      ),
+    ),
+  );
+}
+
+function candidateRows(
+  { partition, replicas, choice }: Proposal,
+  times: ReadonlyMap<number, number | undefined> | undefined,
+) {
+  const { topic_name: topic, partition_id: index, candidates = [], disk_problems = [] } = partition;
+  return candidates.map(({ broker_id: id, is_active: isActive, left_isr_epoch: epoch }) => {
+    const replica = replicas.find(({ brokerId }) => brokerId === id);
+    const timeMs = epoch === null ? undefined : times?.get(epoch);
+    const left = `partition epoch ${epoch}${timeMs === undefined ? "" : `, ${timeText(timeMs)}`}`;
+    const unrecorded = partition.isr.includes(id) ? "still in it" : "never, or unknown";
+    const problem = disk_problems.find((one) => one.broker_id === id)?.problem;
+    const absence = replica === undefined ? "not registered" : "not active";
+    return [
+      `${topic}/${index}`,
+      id,
+      replica?.bytes === undefined ? "unknown" : grouped(replica.bytes),
+      epoch === null ? unrecorded : left,
+      id === choice ? "yes" : "no",
+      `${isActive ? "active" : absence}${problem ? `; ${DISK_PROBLEM_TEXTS[problem]}` : ""}`,
+    ];
+  });
+}

@@ -1,0 +1,162 @@
+// `quorate election unclean`: measures the replicas of offline partitions, chooses their leaders, and elects them.
+
+import type {
+  KafkaElectionResultList,
+  KafkaPartition,
+  QuorateClient,
+} from "../../client/quorate-client.ts";
+import { counted } from "../../client/sentences/words.ts";
+import { showProgress } from "../../host/output/progress.ts";
+import { type ConfirmOptions, confirm } from "../command/confirm.ts";
+import { CommandError, ExitStatus } from "../command/exit-status.ts";
+import { note } from "../command/output.ts";
+import { askBrokers } from "../sizes/cluster-sizes.ts";
+import { partitionName } from "../sizes/log-dirs.ts";
+import { candidateTable, type Proposal } from "./candidate-table.ts";
+import { chooseLeader, lossWith, type Obstacle, replicasOf } from "./leader-choice.ts";
+
+export interface UncleanOptions extends ConfirmOptions {
+  readonly leader?: number;
+  readonly accept?: "data-loss" | "unknown-sizes";
+  readonly commandConfig?: string;
+}
+
+type ElectionResult = KafkaElectionResultList["data"][number];
+
+/** `leader_id` and `evidence` are null if the partition has got no leader. */
+export interface UncleanResult extends ElectionResult {
+  readonly leader_id: number | null;
+  readonly evidence: keyof typeof EVIDENCE_TEXTS | null;
+}
+
+/** Continues "elected broker 11". */
+export const EVIDENCE_TEXTS = {
+  "log-sizes": "by the log sizes",
+  "isr-order": "by the order of leaving the ISR",
+  operator: "as requested",
+};
+
+/** Keeps a request with long topic names and the sizes of their replicas below the limit for a body. */
+const PARTITIONS_PER_REQUEST = 200;
+
+const OPEN_TRANSACTIONS =
+  "If producers use transactions, run `kafka-transactions.sh find-hanging`: the new leader may lack the end of a transaction.";
+const FORCED = "`quorate election unclean <topic> <partition> --leader <id> --accept data-loss`";
+const REMEDIES: Readonly<Record<Obstacle["kind"], string>> = {
+  "no-replica": `Start a broker that has a replica. If all replicas are gone, restart the partition empty on any active broker with ${FORCED}.`,
+  unavailable: `Start the brokers that may have more, or repair their disks, and repeat the command. If a broker is gone for good, run \`quorate broker unregister <id>\` first. To give up the messages of one partition instead, run ${FORCED}.`,
+  undecided: `A smaller log can have newer messages after retention or compaction, or be an incomplete copy. Compare the last offsets with kafka-dump-log.sh, and then run ${FORCED}.`,
+  emptied:
+    "An emptied replica that is smaller and left the ISR earlier is probably an incomplete copy. To pass over it, add `--leader <id>`.",
+  "unknown-sizes":
+    "The command can read sizes only from Kafka brokers that run and accept its credentials. If no data was moved to a new log directory, add `--accept unknown-sizes` to choose by the order of leaving the ISR.",
+  loss: `Without --leader, the command chooses only a replica that keeps these messages. To discard them, name each partition: ${FORCED}.`,
+};
+
+/**
+ * Returns a result for each of the partitions, which are offline, and the advice for the operator. `isNamed` says that the
+ * operator has named a single partition. Throws if the confirmation is missing, or `--leader` is not active.
+ */
+export async function electUncleanly(
+  client: QuorateClient,
+  offline: readonly KafkaPartition[],
+  isNamed: boolean,
+  options: UncleanOptions,
+): Promise<{ results: UncleanResult[]; notes: string[] }> {
+  if (offline.length === 0) return { results: [], notes: [] };
+  const { proposals, gaps } = await propose(client, offline, isNamed, options);
+  for (const line of [...(await candidateTable(client, proposals)), ...gaps]) note(line);
+  const chosen = proposals.filter(({ choice }) => typeof choice === "number");
+  if (chosen.length > 0) await confirm(options, effectOf(chosen, offline.length, options));
+  const responses = await requestElections(client, chosen, options.accept === "data-loss");
+  const results = proposals.map((one) => resultOf(one, responses, options));
+  const remedies = proposals.flatMap(({ choice }) =>
+    typeof choice === "number" ? [] : REMEDIES[choice.kind],
+  );
+  const hasElected = results.some(({ error }) => error === null);
+  return { results, notes: [...new Set(remedies), ...(hasElected ? [OPEN_TRANSACTIONS] : [])] };
+}
+
+async function propose(
+  client: QuorateClient,
+  offline: readonly KafkaPartition[],
+  isNamed: boolean,
+  options: UncleanOptions,
+) {
+  const { leader, accept } = options;
+  const brokers = await client.brokers.list().all();
+  if (leader !== undefined && !brokers.some((one) => one.broker_id === leader && !one.is_fenced)) {
+    const message = `Broker ${leader} is not active. \`quorate broker list\` shows the brokers. Nothing was changed.`;
+    throw new CommandError(message, ExitStatus.REFUSED);
+  }
+  showProgress("Reading the sizes");
+  const ids = new Set(offline.flatMap(({ replica_ids }) => replica_ids));
+  const { logDirs, gaps } = await askBrokers(brokers, options, ids);
+  const registeredIds = new Set(brokers.map(({ broker_id }) => broker_id));
+  const proposals = offline.map((partition): Proposal => {
+    const replicas = replicasOf(partition, registeredIds, logDirs);
+    if (leader === undefined)
+      return { partition, replicas, choice: chooseLeader(replicas, accept === "unknown-sizes") };
+    const loss = isNamed && accept === "data-loss" ? null : lossWith(leader, replicas);
+    return { partition, replicas, choice: loss ?? leader };
+  });
+  return { proposals, gaps };
+}
+
+function effectOf(
+  chosen: readonly Proposal[],
+  offlineCount: number,
+  { leader, accept }: UncleanOptions,
+): string {
+  const scope = `${chosen.length} of ${counted(offlineCount, "offline partition")}`;
+  if (accept === "data-loss")
+    return `Broker ${leader} will lead ${scope}. All messages that it lacks are lost, also on replicas that return later.`;
+  return `The chosen replicas will lead ${scope}. Messages that only a lost disk or an unregistered broker had are lost.`;
+}
+
+/** The results by `partitionName`. */
+async function requestElections(
+  client: QuorateClient,
+  chosen: readonly Proposal[],
+  acceptsDataLoss: boolean,
+): Promise<Map<string, ElectionResult>> {
+  const results = new Map<string, ElectionResult>();
+  for (const [leaderId, all] of Map.groupBy(chosen, ({ choice }) => Number(choice))) {
+    for (let start = 0; start < all.length; start += PARTITIONS_PER_REQUEST) {
+      const { value } = await client.elections.elect({
+        election_type: "UNCLEAN",
+        leader_id: leaderId,
+        accept_data_loss: acceptsDataLoss,
+        partitions: all.slice(start, start + PARTITIONS_PER_REQUEST).map(partitionJson),
+      });
+      for (const result of value.data) results.set(partitionName(result), result);
+    }
+  }
+  return results;
+}
+
+function partitionJson({ partition: { topic_name, partition_id }, replicas }: Proposal) {
+  const log_sizes = replicas.flatMap(({ brokerId, bytes }) =>
+    bytes === undefined ? [] : { broker_id: brokerId, size_bytes: bytes },
+  );
+  return { topic_name, partition_id, log_sizes };
+}
+
+function resultOf(
+  { partition, replicas, choice }: Proposal,
+  responses: ReadonlyMap<string, ElectionResult>,
+  { leader }: UncleanOptions,
+): UncleanResult {
+  const none = { leader_id: null, evidence: null };
+  if (typeof choice !== "number") {
+    const { topic_name, partition_id } = partition;
+    const refusal = { error: "NOT_CHOSEN", error_code: null, message: choice.reason };
+    return { topic_name, partition_id, ...refusal, ...none };
+  }
+  const response = responses.get(partitionName(partition));
+  if (response === undefined) throw new Error(`The response lacks ${partitionName(partition)}.`);
+  if (response.error !== null) return { ...response, ...none };
+  const isMeasured = replicas.every(({ bytes }) => bytes !== undefined);
+  const evidence = isMeasured ? "log-sizes" : "isr-order";
+  return { ...response, leader_id: choice, evidence: leader === undefined ? evidence : "operator" };
+}

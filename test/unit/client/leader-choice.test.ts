@@ -1,0 +1,59 @@
+/** Which leader `quorate election unclean` chooses for each kind of evidence. */
+
+import { expect, test } from "vitest";
+import { chooseLeader, type Replica } from "../../../cli/elections/leader-choice.ts";
+
+/** The brokers 1, 2, ... in the order in which they left the ISR. "together" joins the one before. */
+function replicasOf(text: string): Replica[] {
+  return text.split(", ").map((words, i) => {
+    const [digits] = /\d+/.exec(words) ?? [];
+    return {
+      brokerId: i + 1,
+      syncOrder: words.includes("together") ? i : i + 1,
+      isEmptied: words.includes("emptied"),
+      isAvailable: !words.includes("down"),
+      bytes: digits === undefined ? undefined : Number(digits),
+    };
+  });
+}
+
+function choose(text: string, acceptsUnknownSizes: boolean): number | string {
+  const choice = chooseLeader(replicasOf(text), acceptsUnknownSizes);
+  return typeof choice === "number" ? choice : choice.kind;
+}
+
+test.each([
+  ["a wiped leader", "100, 200, emptied 0", 2],
+  ["a leader whose data was moved", "100, emptied 1000", 2],
+  ["moved data that equals the survivor's", "100, emptied 100", 2],
+  [
+    "an incomplete copy that has overtaken the survivor",
+    "emptied 500, 100, emptied 0",
+    "undecided",
+  ],
+  ["an incomplete copy of the leader", "100, emptied 50", "undecided"],
+  ["an incomplete copy of an earlier follower", "emptied 50, 100, emptied 0", "emptied"],
+  ["moved data and a survivor that is down", "down, emptied 1000", "unavailable"],
+  ["moved data and a survivor without a size", "unknown, emptied 1000", "undecided"],
+  ["a later survivor that retention has shrunk", "900, 200, emptied 0", "undecided"],
+  ["a later survivor that is down", "100, down, emptied 0", "unavailable"],
+  ["an earlier survivor that is down", "down, 200, emptied 0", 2],
+  ["an earlier survivor that is down, and no messages", "down, 0, emptied 0", 2],
+  ["survivors that left the ISR together", "100, together 200, emptied 0", 2],
+  ["a later replica that was erased unnoticed", "100, 0", 1],
+  ["a wiped leader whose only survivor is down", "down, emptied 0", "unavailable"],
+  ["only emptied replicas", "emptied 70, emptied 0", 1],
+  ["no messages at all", "0, 0, emptied 0", 2],
+  ["survivors without sizes", "unknown, unknown", 2],
+  ["no running broker", "down, down", "no-replica"],
+])("%s (%s) gives %s, also if unknown sizes are accepted", (_, replicas, expected) => {
+  expect([choose(replicas, false), choose(replicas, true)]).toEqual([expected, expected]);
+});
+
+test.each([
+  ["brokers without sizes", "unknown, unknown, emptied", 2],
+  ["an emptied replica that is down", "100, emptied down", 1],
+  ["a survivor that is down and left the ISR with another", "100, together down, emptied 0", 1],
+])("%s (%s) gives %s only if unknown sizes are accepted", (_, replicas, expected) => {
+  expect([choose(replicas, false), choose(replicas, true)]).toEqual(["unknown-sizes", expected]);
+});

@@ -1,0 +1,208 @@
+/** `quorate election unclean`, and the choice of a leader over HTTP. */
+
+import { describe, expect, test } from "vitest";
+import { setJson } from "../../../cli/command/output.ts";
+import { RestartCluster } from "./restart-cluster.ts";
+import { serveSizes } from "./sizes/size-server.ts";
+
+type Sizes = Record<string, number[]>;
+
+const NEW_DISK = "NewDirectoryAAAAAAAAAA";
+const HEAD = "TOPIC  PARTITION  RESULT";
+const FORCED = "`quorate election unclean <topic> <partition> --leader <id> --accept data-loss`";
+
+/** The replicas of all topics have left the ISR in the order 12, 13, 11, and no broker runs. */
+async function startOffline(topics: Record<string, number[][]>, elr = false) {
+  const cluster = await RestartCluster.start({ metadataVersion: elr ? 26 : 25 });
+  const { client } = cluster;
+  await client.topics.delete("orders");
+  for (const [name, replicas] of Object.entries(topics))
+    await cluster.createTopic(name, 1, ...replicas);
+  const clusterId = (await client.brokers.get(11)).value.cluster_id;
+  await cluster.stop(12, 13, 11);
+  return {
+    cluster,
+    client,
+    /** Broker 11 starts with a new disk. Without `sizes` a broker reports none. */
+    async start(id: number, sizes?: Sizes) {
+      const port = sizes && (await serveSizes(clusterId, sizes));
+      await cluster.register(id, id === 11 ? [NEW_DISK] : undefined, port);
+      for (const name of id === 11 ? Object.keys(topics) : [])
+        await cluster.assignAll(id, name, NEW_DISK);
+    },
+  };
+}
+
+describe.each([false, true])("with ELR %s", (elr) => {
+  test("one command elects the wiped and the moved partitions of protected topics, and shows the sizes", async () => {
+    const topics = { moved: [[11, 12]], wiped: [[11, 12, 13]] };
+    const { cluster, start } = await startOffline(topics, elr);
+    await cluster.command("policy set all --all-topics --deletion-protection");
+    await start(11, { moved: [1000], wiped: [0] });
+    await start(12, { moved: [100], wiped: [100] });
+    await start(13, { wiped: [200] });
+    await expect(cluster.command("election unclean")).rejects.toThrow(
+      "The chosen replicas will lead 2 of 2 offline partitions. Messages that only a lost disk or an unregistered broker had are lost. Add --yes to confirm. Nothing was changed.",
+    );
+    expect((await cluster.command("election unclean --yes")).toSorted()).toEqual([
+      0,
+      HEAD,
+      "moved  0          elected broker 11 by the log sizes",
+      "wiped  0          elected broker 13 by the log sizes",
+    ]);
+    const left = (epoch: number) => expect.stringMatching(`^partition epoch ${epoch}, \\d{4}-`);
+    const emptied = "active; in a new log directory, and probably emptied";
+    expect(cluster.notes.toSorted().map((line) => line.split(/ {2,}/))).toEqual([
+      [expect.stringContaining("kafka-transactions.sh find-hanging")],
+      ["PARTITION", "BROKER", "LOG BYTES", "LEFT THE ISR", "CHOSEN", "STATE"],
+      ["moved/0", "11", "1,000", elr ? left(2) : "still in it", "yes", emptied],
+      ["moved/0", "12", "100", left(1), "no", "active"],
+      ["wiped/0", "11", "0", elr ? left(3) : "still in it", "no", emptied],
+      ["wiped/0", "12", "100", left(1), "no", "active"],
+      ["wiped/0", "13", "200", left(2), "yes", "active"],
+    ]);
+    expect([await cluster.leaders("moved"), await cluster.leaders("wiped")]).toEqual([[11], [13]]);
+    expect((await cluster.command("why moved 0")).slice(2, 4)).toEqual([
+      expect.stringContaining("an unclean election chose a replica in a new log directory"),
+      "Broker 11 was chosen by an operator.",
+    ]);
+  });
+
+  test("a partition waits for a survivor that left the ISR later, until its broker is unregistered", async () => {
+    const { cluster, start } = await startOffline({ t: [[11, 12, 13]] }, elr);
+    await start(11, { t: [0] });
+    await start(12, { t: [100] });
+    for (const scope of ["", " t", " t 0", " t 0 --accept unknown-sizes"])
+      expect(await cluster.command(`election unclean${scope} --yes`)).toEqual([
+        2,
+        HEAD,
+        "t      0          still offline: broker 13 may have more, but cannot lead now",
+      ]);
+    expect(cluster.notes.at(-1)).toContain("run `quorate broker unregister <id>` first");
+    await cluster.command("broker unregister 13 --yes");
+    expect((await cluster.command("election unclean --yes"))[0]).toBe(0);
+    expect(await cluster.leaders("t")).toEqual([12]);
+  });
+});
+
+test("one command elects thousands of partitions with different leaders", async () => {
+  const replicas = Array.from({ length: 1500 }, (_, i) => [11, i % 2 ? 12 : 13]);
+  const { cluster, start } = await startOffline({ a: replicas, b: replicas });
+  // With this many partitions, one heartbeat does not complete a shutdown, so the sessions have to expire.
+  await cluster.run(12);
+  for (const [id, bytes] of [
+    [11, 0],
+    [12, 100],
+    [13, 200],
+  ] as const)
+    await start(id, { a: replicas.map(() => bytes), b: replicas.map(() => bytes) });
+  const [status, , ...rows] = await cluster.command("election unclean --yes");
+  expect([status, rows.length]).toEqual([0, 3000]);
+  for (const topic of ["a", "b"])
+    expect(await cluster.leaders(topic)).toEqual(replicas.map((ids) => ids.at(-1)));
+});
+
+test("without sizes the command passes over an emptied replica only with the option that it prints", async () => {
+  const { cluster, start } = await startOffline({ t: [[11, 12, 13]] });
+  for (const id of [11, 12, 13]) await start(id);
+  expect(await cluster.command("election unclean --yes")).toEqual([
+    2,
+    HEAD,
+    "t      0          still offline: only the log sizes can show whether broker 11 may have more than broker 13",
+  ]);
+  expect(cluster.notes.slice(-3)).toEqual([
+    expect.stringContaining("Cannot read the sizes of brokers 11, 12, 13"),
+    "--command-config sets the protocol and the credentials.",
+    expect.stringContaining("add `--accept unknown-sizes`"),
+  ]);
+  const [status, json] = await cluster
+    .command("election unclean --yes --accept unknown-sizes --json")
+    .finally(() => setJson(false));
+  expect([status, JSON.parse(String(json))]).toMatchObject([
+    0,
+    { topic_name: "t", partition_id: 0, error: null, leader_id: 13, evidence: "isr-order" },
+  ]);
+});
+
+test("a leader that makes a survivor truncate needs its partition, the accepted loss, and an exemption", async () => {
+  const { cluster, start } = await startOffline({ t: Array(2).fill([11, 12]) });
+  await cluster.command("topic protect t");
+  await start(11, { t: [0, 0] });
+  await start(12, { t: [100, 100] });
+  const elect = (line: string) => cluster.command(`election unclean ${line} --leader 11 --yes`);
+  const refused = (index: number) =>
+    `t      ${index}          still offline: broker 12 may have messages that broker 11 lacks`;
+  expect(await elect("t --accept data-loss")).toEqual([2, HEAD, refused(0), refused(1)]);
+  expect(cluster.notes.at(-1)).toContain(`To discard them, name each partition: ${FORCED}.`);
+  expect(await elect("t 0")).toEqual([2, HEAD, refused(0)]);
+  expect((await elect("t 0 --accept data-loss")).at(-1)).toBe(
+    "t      0          still offline: Policy protect-t protects topic t: broker 12 may have messages that broker 11 lacks, and would discard them. To allow this for an hour, run `quorate topic unprotect t`.",
+  );
+  expect(await cluster.leaders("t")).toEqual([-1, -1]);
+  await cluster.command("topic unprotect t");
+  expect((await elect("t/0 --accept data-loss")).at(-1)).toBe(
+    "t      0          elected broker 11 as requested",
+  );
+  expect(await cluster.leaders("t")).toEqual([11, -1]);
+});
+
+test("the command refuses a leader that is not active, and a loss without a leader", async () => {
+  const { cluster } = await startOffline({ t: [[11, 12]] });
+  for (const id of [12, 99])
+    await expect(cluster.command(`election unclean --leader ${id} --yes`)).rejects.toThrow(
+      `Broker ${id} is not active.`,
+    );
+  await expect(cluster.command("election unclean t 0 --accept data-loss")).rejects.toThrow(
+    "--accept data-loss needs --leader.",
+  );
+});
+
+test("a restart on a new broker replaces the least complete replica, and needs an exemption", async () => {
+  const { cluster, client, start } = await startOffline({ t: [[11, 12]] }, true);
+  await cluster.command("topic protect t");
+  await start(13);
+  const restart = () =>
+    cluster.command("election unclean t 0 --leader 13 --accept data-loss --yes");
+  expect((await restart()).at(-1)).toContain(
+    "Policy protect-t protects topic t: broker 13 has no replica, so the partition would restart empty.",
+  );
+  await cluster.command("topic unprotect t");
+  await restart();
+  const { value } = await client.partitions.get("t", 0);
+  expect(value).toMatchObject({ leader_id: 13, replica_ids: [13, 11], elr: [] });
+});
+
+test("over HTTP, a leader must be available, and may lack messages only with consent and an exemption", async () => {
+  const { cluster, client, start } = await startOffline({ t: [[11, 12, 13]] });
+  await cluster.command("topic protect t");
+  for (const id of [11, 12, 14]) await start(id);
+  const partition = { topic_name: "t", partition_id: 0 };
+  const choose = async (leader_id: number, accept_data_loss = false, sizes: number[] = []) => {
+    const log_sizes = sizes.map((size_bytes, i) => ({ broker_id: 11 + i, size_bytes }));
+    const request = { partitions: [{ ...partition, log_sizes }], leader_id, accept_data_loss };
+    const { value } = await client.elections.elect({ election_type: "UNCLEAN", ...request });
+    return value.data.map(({ error, message }) => error && `${error}: ${message}`)[0];
+  };
+  expect(await choose(13, true)).toBe("ELIGIBLE_LEADERS_NOT_AVAILABLE: Broker 13 is not active.");
+  expect(await choose(14, true)).toBe(
+    "POLICY_VIOLATION: Broker 14 has no replica. Elect broker 12, which is active and has one.",
+  );
+  expect(await choose(11)).toBe(
+    "POLICY_VIOLATION: This choice can lose messages: brokers 12, 13 may have messages that broker 11 lacks, and would discard them. To allow that, add --accept data-loss (accept_data_loss over HTTP).",
+  );
+  expect(await choose(12)).toContain("broker 13 may have messages that broker 12 lacks");
+  for (const id of [11, 12]) expect(await choose(id, true)).toContain("quorate topic unprotect t");
+  await start(13);
+  expect(await choose(13, false, [1000, 100, 200])).toContain("broker 11 may have messages");
+  expect(await cluster.leaders("t")).toEqual([-1]);
+  expect(await choose(11, false, [1000, 100, 200])).toBeNull();
+  expect((await client.partitions.get("t", 0)).value).toMatchObject({ leader_id: 11, isr: [11] });
+  expect(await choose(12)).toMatch(/^ELECTION_NOT_NEEDED/);
+  for (const incomplete of [
+    { election_type: "PREFERRED", partitions: [partition], leader_id: 12 },
+    { election_type: "UNCLEAN", leader_id: 12 },
+    { election_type: "UNCLEAN", partitions: [partition], accept_data_loss: true },
+    { election_type: "UNCLEAN", partitions: [{ ...partition, log_sizes: [] }] },
+  ] as const)
+    await expect(client.elections.elect(incomplete)).rejects.toMatchObject({ status: 400 });
+});
