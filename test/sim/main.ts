@@ -5,19 +5,16 @@
 
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
+import { drawPlan } from "./features.ts";
 import { everyMutant } from "./mutant/every-mutant.ts";
 import type { Plan } from "./plan.ts";
 import type { Run } from "./simulate.ts";
 import { reportFailure, summarizeFailure } from "./tool/failure-report.ts";
 import { runJob } from "./tool/job.ts";
 import { Pool } from "./tool/pool.ts";
-import { planOf } from "./voters/voter-plan.ts";
 
 const USAGE = `usage: npm run sim -- [options], or npm run sim -- soak [options]
-  --seed N        the seed to run (default 1); from 1000000 to 1999999 the voters change, from 2000000 to 2999999 they park,
-                  from 3000000 to 3999999 a majority of them fails at once,
-                  from 5000000 to 5999999 brokers are fenced early or held,
-                  from 6000000 to 6999999 they return with new disks
+  --seed N        the seed to run (default 1)
   --seeds COUNT   number of seeds from there on (default 1)
   --plan FILE     the plan in this file instead of a seed
   --mutant NAME   run with this planted bug (test/sim/mutant)
@@ -127,5 +124,5 @@ process.stdout.on("error", () => process.exit(1));
 const passed =
   count > 1
     ? await runMany(first, count, mutant)
-    : await runOne(plan === undefined ? planOf(first) : readPlan(plan), mutant, timeline);
+    : await runOne(plan === undefined ? drawPlan(first) : readPlan(plan), mutant, timeline);
 process.exitCode = passed ? 0 : 1;

@@ -2,7 +2,8 @@
 
 import { expect, test } from "vitest";
 import { controllerConfig } from "../../src/controller/config/controller-config.ts";
-import { drawPlan, FAULT_KINDS, FIRST_BROKER_ID, type Rates, SUPER_USERS } from "./plan.ts";
+import { drawPlan, FEATURE_NAMES, featuresOf } from "./features.ts";
+import { FAULT_KINDS, FIRST_BROKER_ID, type Rates, SUPER_USERS } from "./plan.ts";
 import { withoutIdempotencyKeys, withoutWorkLimits, withoutWriteBehind } from "./smaller-plans.ts";
 
 const PLANS = Array.from({ length: 300 }, (_, i) => drawPlan(i + 1));
@@ -15,6 +16,34 @@ test("a seed always gives the same plan, and different seeds give different plan
 
 test("a plan is unchanged after a round trip through JSON", () => {
   for (const plan of PLANS) expect(JSON.parse(JSON.stringify(plan))).toEqual(plan);
+});
+
+test("any three features occur together in some of 20,000 seeds, and each one alone", () => {
+  const drawn = Array.from({ length: 20_000 }, (_, i) => featuresOf(i + 1));
+  const triplesOf = (names: readonly string[]) =>
+    names.flatMap((a, i) =>
+      names.slice(i + 1).flatMap((b, j) => names.slice(i + j + 2).map((c) => `${a} ${b} ${c}`)),
+    );
+  expect(new Set(drawn.flatMap(triplesOf))).toEqual(new Set(triplesOf(FEATURE_NAMES)));
+  const alone = drawn.filter((names) => names.length === 1).flat();
+  expect(new Set(alone)).toEqual(new Set(FEATURE_NAMES));
+});
+
+test("no feature removes another one, or the work limits, from a plan", () => {
+  expect(drawPlan(1, FEATURE_NAMES)).toMatchObject({
+    work: { accessMs: expect.any(Number) },
+    snapshots: expect.any(Object),
+    properties: { "metadata.max.idle.interval.ms": "500" },
+    hasOperations: true,
+    hasMaintenance: true,
+    hasPolicies: true,
+    checksListeners: true,
+    replacesDisks: true,
+    faults: expect.arrayContaining([expect.objectContaining({ kind: "flip-bit" })]),
+    voterChanges: { startsStatic: true },
+    doubleFault: expect.any(Object),
+    parkIdleMs: expect.any(Number),
+  });
 });
 
 test.each(FAULT_KINDS)("the fault %s occurs in some plans and is missing in others", (kind) => {

@@ -5,10 +5,8 @@
 
 import { Prng } from "../../src/base/prng.ts";
 import { STANDARD_AUTHORIZER } from "../../src/controller/config/controller-config.ts";
-import { drawDamage } from "./damage/damage-plan.ts";
 import type { DamageFault, DoubleFault, Fault, ScheduledFault, Target } from "./fault.ts";
 import { pick } from "./pick.ts";
-import { drawSnapshotLimits } from "./snapshot-limits.ts";
 import type { VoterChanges } from "./voters/voter-changes.ts";
 
 /** Probabilities in thousandths. */
@@ -84,8 +82,14 @@ export interface Plan {
   /** The server properties of every controller. */
   readonly properties: Readonly<Record<string, string>>;
   readonly administrators: number;
+  /** During the faults, clients, administrators and tools pause this many times as long between their requests. */
+  readonly pauseFactor?: number;
   /** A client decommissions brokers and starts other operations that move replicas. */
   readonly hasOperations?: boolean;
+  /** Scripts reserve brokers for maintenance, and restart them. */
+  readonly hasMaintenance?: boolean;
+  /** A client sets topic policies. */
+  readonly hasPolicies?: boolean;
   /** Absent when no change has an idempotency key. */
   readonly idempotencyKeys?: IdempotencyKeyUse;
   /** Absent when all rows are written at once and the log has no tail in memory. */
@@ -104,6 +108,8 @@ export interface Plan {
   readonly voterChanges?: VoterChanges;
   /** Absent when the controllers never park. Otherwise their quorate.park.idle.ms. */
   readonly parkIdleMs?: number;
+  /** In a plan that parks, the brokers and clients run without a lull for this number of events. */
+  readonly eventsBeforeLulls?: number;
   /** The hosts check the listeners of brokers, and the run has the episodes of `fencing/`. */
   readonly checksListeners?: boolean;
   /** Of these episodes only the one with this name. */
@@ -165,35 +171,10 @@ const WEIGHTS: Readonly<Partial<Record<FaultKind, number>>> = {
   "lose-disk": 1,
 };
 
-/** Draws the plan of a seed. The result is stable until this function changes. */
-export function drawPlan(seed: number): Plan {
-  const plan = { ...drawPlanWithoutDamage(seed), ...(seed % 5 === 0 && { hasOperations: true }) };
-  return seed % 4 === 0 && plan.controllers > 1 ? withDamage(plan) : plan;
-}
-
-/** The same plan on SQL stores, with damage in addition to its faults. */
-export function withDamage(plan: Plan): Plan {
-  const { seed, controllers } = plan;
-  // Of three voters, one that has lost its disk would be the whole minority for the rest of the run.
-  const others = plan.faults.filter(({ kind }) => kind !== "lose-disk" || controllers > 3);
-  const faults = [...others, ...drawDamage(seed, controllers, LONGEST_FAULTY_MS)];
-  // The clocks agree at first, so that a step makes one of them the exception.
-  const skewMs = plan.skewMs.map((ms) => Math.floor(ms / 5));
-  return { ...plan, usesSql: true, skewMs, faults: faults.sort((a, b) => a.atMs - b.atMs) };
-}
-
-/** The same plan with a static quorum. That cannot recognize a replaced disk, so none is lost. */
-export function withStaticQuorum(plan: Plan): Plan {
-  return {
-    ...plan,
-    isStatic: true,
-    faults: plan.faults.filter(({ kind }) => kind !== "lose-disk"),
-  };
-}
-
-export function drawPlanWithoutDamage(seed: number, size?: number): Plan {
+/** The plan of a seed before `features.ts` adds to it. The result is stable until this function changes. */
+export function drawBasePlan(seed: number, { needsPeers = false } = {}): Plan {
   const prng = Prng.fromNumber(seed);
-  const controllers = size ?? pick(prng, [3, 3, 3, 5, 5, 1]);
+  const controllers = pick(prng, [3, 3, 3, 5, 5, needsPeers ? 5 : 1]);
   const brokers = 3 + prng.below(3);
   const metadataVersion = pick(prng, [25, 25, 33, 21]);
   const elr = metadataVersion >= 26 || (metadataVersion >= 23 && prng.below(2) === 0) ? 1 : 0;
@@ -233,7 +214,6 @@ export function drawPlanWithoutDamage(seed: number, size?: number): Plan {
     ...drawIdempotencyKeys(seed),
     ...drawWriteBehind(seed),
     ...drawWork(seed),
-    ...(seed % 3 === 0 ? { snapshots: drawSnapshotLimits(seed) } : {}),
     rates,
     speeds,
     skewMs: Array.from({ length: controllers }, () => prng.below(20_000) - 10_000),

@@ -74,6 +74,7 @@ export function simulate(plan: Plan, builds: Builds, options: RunOptions = {}): 
 
 function runFaulty(world: World): void {
   const { scheduler, plan } = world;
+  if (plan.isStatic) world.coverage.count("static quorum");
   for (const host of world.hosts) {
     host.start();
     if (!plan.isStatic && plan.voterChanges === undefined) world.format(host.id, world.document);
@@ -89,6 +90,8 @@ function runFaulty(world: World): void {
   scheduler.after(1000, () => world.watcher.start());
   world.lateRetries.start();
   world.mover.start();
+  world.maintainer.start();
+  world.policyAuthor.start();
   world.diskOperator.start();
   world.voterAdministrator.start();
   world.lulls.start();

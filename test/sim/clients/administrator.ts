@@ -48,7 +48,7 @@ export class Administrator {
   }
 
   start(): void {
-    this.#world.scheduler.after(this.#prng.below(2 * PAUSE_MS), () => {
+    this.#world.lulls.after(this.#prng.below(2 * PAUSE_MS * this.#world.pauseFactor), () => {
       if (this.#world.isOver) return;
       this.#areas[this.#prng.below(this.#areas.length)]?.act();
       this.start();

@@ -30,7 +30,7 @@ export class Attacker {
   }
 
   start(): void {
-    this.#world.scheduler.after(this.#prng.below(2 * PAUSE_MS), () => {
+    this.#world.lulls.after(this.#prng.below(2 * PAUSE_MS * this.#world.pauseFactor), () => {
       const { hosts, isHealed } = this.#world;
       const poisoned = hosts.find(
         ({ disk }) => (disk.election?.leaderEpoch ?? 0) >= Math.min(...HUGE_EPOCHS),

@@ -30,8 +30,8 @@ export class BrokerRequests {
   #next(incarnation: number): void {
     const { prng } = this.#broker;
     this.#broker.later(incarnation, 50 + prng.below(2 * PAUSE_MS), () => {
-      if (this.#world.isOver && !this.#world.mover.isFinishing) return;
-      if (this.#broker.epoch >= 0n) this.#act();
+      const isAsked = !this.#world.isOver || this.#world.expandsIsrs;
+      if (isAsked && this.#broker.epoch >= 0n) this.#act();
       this.#next(incarnation);
     });
   }

@@ -231,6 +231,7 @@ export class Broker {
   }
 
   #replaceDisks(): void {
+    this.#world.coverage.count("broker: disks replaced");
     const former = this.#world.plan.swapsDisks ? this.#formerLogDirs : null;
     this.#formerLogDirs = former === null ? this.logDirs : null;
     this.logDirs = former ?? this.logDirs.map(() => randomUuid(this.prng));

@@ -76,7 +76,7 @@ export class Client {
 
   #next(): void {
     if (this.#world.isOver) return;
-    this.#world.lulls.after(this.#prng.below(2 * THINK_MS), () => {
+    this.#world.lulls.after(this.#prng.below(2 * THINK_MS * this.#world.pauseFactor), () => {
       const drawn = this.#prng.below(12);
       if (drawn === 0) this.#readSomething();
       else if (drawn === 1) this.#readLog();

@@ -31,7 +31,7 @@ export class Operator {
   }
 
   start(): void {
-    this.#world.lulls.after(this.#prng.below(2 * PAUSE_MS), () => {
+    this.#world.lulls.after(this.#prng.below(2 * PAUSE_MS * this.#world.pauseFactor), () => {
       if (this.#world.isOver) return;
       // A random controller, not only the leader.
       if (this.#prng.below(3) === 0) this.#directory.failed(this.#directory.current);

@@ -11,6 +11,7 @@ import { pick } from "../pick.ts";
 import { FIRST_BROKER_ID } from "../plan.ts";
 import { runUntil } from "../world/recovery-phase.ts";
 import type { World } from "../world/world.ts";
+import { newestView } from "./broker-views.ts";
 
 const CLIENT_ID = 6000;
 const PAUSE_MS = 400;
@@ -19,8 +20,6 @@ const QUIET_MS = 20_000;
 const MAX_CHANGES = 500;
 
 export class ReplicaMover {
-  /** While true, leaders add replicas to their ISRs although all other requests have ended. */
-  isFinishing = false;
   readonly #world: World;
   readonly #prng: Prng;
   #isCalling = false;
@@ -31,9 +30,9 @@ export class ReplicaMover {
   }
 
   start(): void {
-    const { scheduler, plan } = this.#world;
+    const { lulls, plan } = this.#world;
     if (plan.hasOperations !== true) return;
-    scheduler.after(this.#prng.below(2 * PAUSE_MS), () => {
+    lulls.after(this.#prng.below(2 * PAUSE_MS), () => {
       if (this.#world.isHealed) return;
       this.#send(this.#drawChange());
       this.start();
@@ -43,27 +42,21 @@ export class ReplicaMover {
   /** Lets the last operation run to its end. One that is blocked must name the reason, and is cancelled. */
   finish(): void {
     if (this.#world.plan.hasOperations !== true) return;
-    this.isFinishing = true;
+    this.#world.expandsIsrs = true;
     for (const what of ["resume", "cancel"] as const) {
       this.#send({ what });
       runUntil(this.#world, QUIET_MS, () => !this.#isCalling, null);
       if (this.#runUntilQuiet()) break;
       this.#checkBlocker();
     }
-    this.isFinishing = false;
-  }
-
-  /** The newest metadata that a broker has. */
-  #view(): MetadataView {
-    const images = this.#world.brokers.map(({ image }) => image);
-    return images.reduce((a, b) => (b.appliedOffset > a.appliedOffset ? b : a)).view();
+    this.#world.expandsIsrs = false;
   }
 
   /** Returns whether the operation has ended. */
   #runUntilQuiet(): boolean {
-    const text = (): string => JSON.stringify(this.#view().operation());
+    const text = (): string => JSON.stringify(newestView(this.#world).operation());
     for (let changes = 0; changes < MAX_CHANGES; changes++) {
-      const operation = this.#view().operation();
+      const operation = newestView(this.#world).operation();
       if (operation === null || !isInProgress(operation)) return true;
       const before = text();
       runUntil(this.#world, QUIET_MS, () => text() !== before, null);
@@ -73,7 +66,7 @@ export class ReplicaMover {
   }
 
   #checkBlocker(): void {
-    const status = describeOperation(this.#view(), 0);
+    const status = describeOperation(newestView(this.#world), 0);
     const { moves = [], blockers = [], pauseReason = null } = status ?? {};
     const isNamed = moves.length > 0 || blockers.length > 0 || pauseReason !== null;
     if (!isNamed || moves.some(({ stallReason }) => stallReason === null))
@@ -83,7 +76,7 @@ export class ReplicaMover {
 
   #drawChange(): RequestedChange {
     const prng = this.#prng;
-    const view = this.#view();
+    const view = newestView(this.#world);
     const operation = view.operation();
     const rateBytesPerSecond = pick(prng, [0, 1000, 2000, 3000]);
     if (operation !== null && isInProgress(operation) && prng.below(10) > 0) {

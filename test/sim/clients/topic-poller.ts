@@ -22,7 +22,7 @@ export class TopicPoller {
   }
 
   start(): void {
-    this.#world.lulls.after(this.#prng.below(2 * PAUSE_MS), () => {
+    this.#world.lulls.after(this.#prng.below(2 * PAUSE_MS * this.#world.pauseFactor), () => {
       if (this.#world.isOver) return;
       this.#ask();
       this.start();

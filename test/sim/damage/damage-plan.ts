@@ -3,6 +3,7 @@
 import { Prng } from "../../../src/base/prng.ts";
 import type { DamageFault, Fault, ScheduledFault, Target } from "../fault.ts";
 import { pick } from "../pick.ts";
+import { LONGEST_FAULTY_MS, type Plan } from "../plan.ts";
 
 const DAMAGE_STREAM = 12;
 const HOUR_MS = 3_600_000;
@@ -36,8 +37,19 @@ export function isDamage(fault: Fault): fault is DamageFault {
   return DAMAGE_KINDS.some((kind) => kind === fault.kind);
 }
 
+/** The same plan on SQL stores, with damage in addition to its faults. */
+export function withDamage(plan: Plan): Plan {
+  const { seed, controllers } = plan;
+  // Of three voters, one that has lost its disk would be the whole minority for the rest of the run.
+  const others = plan.faults.filter(({ kind }) => kind !== "lose-disk" || controllers > 3);
+  const faults = [...others, ...drawDamage(seed, controllers, LONGEST_FAULTY_MS)];
+  // The clocks agree at first, so that a step makes one of them the exception.
+  const skewMs = plan.skewMs.map((ms) => Math.floor(ms / 5));
+  return { ...plan, usesSql: true, skewMs, faults: faults.sort((a, b) => a.atMs - b.atMs) };
+}
+
 /** Faults from the first seconds until `untilMs`, in the order of time. */
-export function drawDamage(seed: number, controllers: number, untilMs: number): ScheduledFault[] {
+function drawDamage(seed: number, controllers: number, untilMs: number): ScheduledFault[] {
   const prng = Prng.fromNumber(seed * 4096 + DAMAGE_STREAM);
   // Damaged rows have the most variants.
   const bag = [...DAMAGE_KINDS, "flip-bit", "flip-bit", "lose-rows"] as const;

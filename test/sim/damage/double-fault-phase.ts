@@ -5,7 +5,7 @@
 
 import type { DoubleFault, Mishap } from "../fault.ts";
 import type { ControllerHost } from "../world/controller-host.ts";
-import { runUntil } from "../world/recovery-phase.ts";
+import { runUntil, runUntilIntact, runUntilWrites } from "../world/recovery-phase.ts";
 import type { World } from "../world/world.ts";
 
 const RULE = "progress-or-reason";
@@ -15,6 +15,10 @@ const SHARED_WITHIN_MS = 6000;
 
 /** Returns false if the quorum needs an operator, which ends the run. */
 export function runDoubleFault(world: World, fault: DoubleFault): boolean {
+  runUntilWrites(world);
+  runUntilIntact(world);
+  // The run may end with this fault.
+  while (world.scheduler.events < world.plan.totalEvents) world.scheduler.step();
   const victims = prepare(world, fault);
   const mishapOf = (host: ControllerHost) => fault.mishaps[victims.indexOf(host)] as Mishap;
   for (const host of victims) world.damage.strike(host, mishapOf(host));

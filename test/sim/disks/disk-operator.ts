@@ -24,7 +24,7 @@ export class DiskOperator {
 
   start(): void {
     if (this.#world.plan.replacesDisks !== true) return;
-    this.#world.scheduler.after(this.#prng.below(2 * PAUSE_MS), () => {
+    this.#world.lulls.after(this.#prng.below(2 * PAUSE_MS), () => {
       if (this.#world.isHealed) return;
       this.#act();
       this.start();

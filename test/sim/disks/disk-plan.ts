@@ -1,30 +1,21 @@
-/** The plans in which brokers return with new disks. They have their own range of seeds. */
+/** Lets the brokers of a plan return with new disks. */
 
 import { Prng } from "../../../src/base/prng.ts";
-import type { ScheduledFault } from "../fault.ts";
 import { pick } from "../pick.ts";
-import { drawPlanWithoutDamage, FIRST_BROKER_ID, LONGEST_FAULTY_MS, type Plan } from "../plan.ts";
-import { withoutWorkLimits } from "../smaller-plans.ts";
+import { FIRST_BROKER_ID, LONGEST_FAULTY_MS, type Plan } from "../plan.ts";
+import { withFewerRequests } from "../smaller-plans.ts";
 
-export const FIRST_DISK_SEED = 6_000_000;
-export const DISK_SEEDS = 1_000_000;
 const DISK_PLAN_STREAM = 26;
-
-export function diskPlanOf(seed: number): Plan {
-  return (seed % 2 === 0 ? withReplacedDisks : withSwappedDisks)(drawPlanWithoutDamage(seed));
-}
 
 export function withSwappedDisks(plan: Plan): Plan {
   return { ...withReplacedDisks(plan), swapsDisks: true };
 }
 
-/**
- * The same plan with more restarts of brokers, many of them with new disks. It has no work limits: a broker that is removed
- * from its partitions over several events cannot lead meanwhile, which the log does not show to the check of unclean elections.
- */
+/** The same plan with more restarts of brokers, many of them with new disks. */
 export function withReplacedDisks(plan: Plan): Plan {
   const prng = Prng.fromNumber(plan.seed * 4096 + DISK_PLAN_STREAM);
-  const faults: ScheduledFault[] = plan.faults.filter(() => prng.below(4) === 0);
+  // Brokers restart only while there is an active controller. A plan with early fencing has few faults already.
+  const faults = plan.faults.filter(() => plan.checksListeners || prng.below(4) === 0);
   for (let atMs = 3000; atMs < LONGEST_FAULTY_MS; atMs += prng.below(2500)) {
     const broker = FIRST_BROKER_ID + prng.below(plan.brokers);
     const downMs = pick(prng, [100, 1000, 3000]);
@@ -37,10 +28,10 @@ export function withReplacedDisks(plan: Plan): Plan {
     );
   }
   return {
-    ...withoutWorkLimits(plan),
+    ...withFewerRequests(plan),
     replacesDisks: true,
-    // Fewer requests leave more of the events for the slow failures of brokers.
-    clients: 1,
+    // A restart takes seconds, in which the usual requests would spend the events of the run.
+    pauseFactor: 5,
     faults: faults.sort((a, b) => a.atMs - b.atMs),
   };
 }

@@ -1,9 +1,9 @@
 /** After the faults of the controllers, brokers fail in ways whose outcome is known. Each episode checks rules of the failure detector. */
 
 import { ROUTINE_MS } from "../../../src/state/brokers/listener-history.ts";
-import type { MetadataView, PartitionState } from "../../../src/state/model/metadata-view.ts";
+import type { MetadataView, PartitionAt } from "../../../src/state/model/metadata-view.ts";
 import { type Broker, PORTS } from "../clients/broker.ts";
-import { UNKNOWN_DIRS } from "../world/replica-disks.ts";
+import { canLead } from "../clients/broker-views.ts";
 import type { World } from "../world/world.ts";
 import { HOLD_MS } from "./fencing-plan.ts";
 
@@ -16,8 +16,14 @@ const FAILOVER_MS = 8000;
 const PROXY_DOWN_MS = 1500;
 const OWN_PORTS = [PORTS.clients, PORTS.replication];
 
-/** A run has about half of these. */
-const PROOF_EPISODES = [
+const EPISODES_PER_RUN = 3;
+export const EPISODES = [
+  restartProxy,
+  crashOne,
+  crashOne,
+  cutAllLinks,
+  losePower,
+  losePower,
   rejectFromStart,
   rejectLater,
   rejectBriefly,
@@ -33,29 +39,48 @@ const PROOF_EPISODES = [
 export function runFencing(world: World): void {
   if (world.plan.checksListeners !== true) return;
   const { fencingEpisode: only } = world.plan;
-  const drawn = PROOF_EPISODES.filter(() => only !== undefined || world.network.below(2) === 0);
-  for (const episode of [restartProxy, crashOne, ...drawn, cutAllLinks, losePower]) {
-    if (only !== undefined && episode.name !== only) continue;
+  const anyOf = <T>(items: readonly T[]): T => items[world.network.below(items.length)]!;
+  const episodes = EPISODES.filter(({ name }) => only === undefined || name === only);
+  for (let i = 0; i < (only === undefined ? EPISODES_PER_RUN : 1); i++) {
+    // An episode shows the removal of a broker only in the ISRs that have it.
+    world.expandsIsrs = true;
     pass(world, SESSION_END_MS);
-    const broker = world.brokers[world.network.below(world.brokers.length)];
-    if (broker !== undefined) episode(world, broker);
+    world.expandsIsrs = false;
+    pass(world, PROXY_DOWN_MS);
+    const episode = anyOf(episodes);
+    world.coverage.count(`fencing: episode ${episode.name}`);
+    episode(world, anyOf(world.brokers));
   }
   pass(world, SESSION_END_MS);
 }
 
-/** The connections of a live broker end, and it cannot open new ones for a while. Returns whether it has counted as gone. */
+/**
+ * Returns a function that tells whether the controller has removed the broker since now: the broker counts as gone, or has left
+ * an ISR. The first is the controller's own judgement, and the second does not show for a broker that is in no ISR.
+ */
+function watchRemoval(world: World, broker: Broker): () => boolean {
+  const { id } = broker;
+  const inSync = partitionsOf(world, broker).filter(({ partition }) => partition.isr.includes(id));
+  if (inSync.length > 0) world.coverage.count("fencing: ISRs watched");
+  const hasLeft = ({ topicId, partitionIndex }: PartitionAt): boolean =>
+    viewOf(world).partition(topicId, partitionIndex)?.isr.includes(id) === false;
+  return () => isGone(world, broker) || inSync.some(hasLeft);
+}
+
+/** The connections of a live broker end, and it cannot open new ones for a while. Returns whether it was removed. */
 function disconnect(world: World, broker: Broker): boolean {
+  const isRemoved = watchRemoval(world, broker);
   broker.silence(PROXY_DOWN_MS);
   broker.closeConnections();
   pass(world, PROXY_DOWN_MS);
-  const wasGone = isGone(world, broker);
+  const wasRemoved = isRemoved();
   pass(world, EARLY_MS);
-  return wasGone;
+  return wasRemoved || isRemoved();
 }
 
 function restartProxy(world: World, broker: Broker): void {
   if (disconnect(world, broker))
-    world.stop("live-broker-stays", `broker ${broker.id} counts as gone although it runs`);
+    world.stop("live-broker-stays", `broker ${broker.id} is removed although it runs`);
 }
 
 /** Only the address `localhost` has ever accepted, for another program, which ends. */
@@ -79,6 +104,7 @@ function rejectLater(world: World, broker: Broker): void {
 
 /** The listeners refuse for a moment while another broker is silent. That one returns first. */
 function rejectBriefly(world: World, broker: Broker): void {
+  const isRemoved = watchRemoval(world, broker);
   otherThan(world, broker).silence(2 * PROXY_DOWN_MS);
   pass(world, PROXY_DOWN_MS);
   for (const port of Object.values(PORTS)) broker.intercepted.set(port, "refused");
@@ -87,8 +113,8 @@ function rejectBriefly(world: World, broker: Broker): void {
   pass(world, PROXY_DOWN_MS / 2);
   broker.intercepted.clear();
   pass(world, EARLY_MS);
-  if (isGone(world, broker))
-    world.stop("live-broker-stays", `broker ${broker.id} counts as gone although it listens again`);
+  if (isRemoved())
+    world.stop("live-broker-stays", `broker ${broker.id} is removed although it listens again`);
   endInterception(world, broker);
 }
 
@@ -111,9 +137,9 @@ function restartSidecarTwice(world: World, broker: Broker): void {
   };
   world.checker.brokerEnded(broker.id, broker.epoch);
   refuse();
-  const wasGone = disconnect(world, broker);
+  const wasRemoved = disconnect(world, broker);
   endInterception(world, broker);
-  if (wasGone) {
+  if (wasRemoved) {
     refuse();
     restartProxy(world, broker);
     endInterception(world, broker);
@@ -154,9 +180,10 @@ function crashTwo(world: World, first: Broker): void {
 }
 
 function crashWithoutFencing(world: World, broker: Broker, when: string): void {
+  const isRemoved = watchRemoval(world, broker);
   broker.crash(false);
   pass(world, EARLY_MS);
-  if (isGone(world, broker))
+  if (isRemoved())
     world.stop("one-failure-at-a-time", `broker ${broker.id} is removed early ${when}`);
   broker.start();
   pass(world, SESSION_END_MS);
@@ -166,7 +193,7 @@ function crashWithController(world: World, broker: Broker): void {
   const { leader } = world;
   // A controller that has lost its disk no longer votes.
   const voters = world.hosts.filter((host) => host.instance?.node.parts?.replica.isVoter === true);
-  if (leader == null || voters.length - 1 <= world.plan.controllers / 2) return;
+  if (leader == null || voters.length - 1 <= world.voterAdministrator.voters.length / 2) return;
   crashOne(world, broker, () => {
     leader.crash("crashes with a broker");
     leader.restartAfter(FAILOVER_MS);
@@ -185,7 +212,8 @@ function isGone(world: World, { id }: Broker): boolean {
 
 function crashOne(world: World, broker: Broker, crashController?: () => void): void {
   const { id } = broker;
-  const offlineCount = () => partitionsOf(world, broker).filter(({ leader }) => leader < 0).length;
+  const offlineCount = () =>
+    partitionsOf(world, broker).filter(({ partition }) => partition.leader < 0).length;
   const offlineBefore = offlineCount();
   const withinMs = crashController === undefined ? EARLY_MS : FAILOVER_MS;
   crashController?.();
@@ -193,21 +221,14 @@ function crashOne(world: World, broker: Broker, crashController?: () => void): v
   pass(world, withinMs);
   if (offlineCount() > offlineBefore)
     world.stop("no-partition-offline-early", `a partition of broker ${id} has lost its leader`);
-  const kept = partitionsOf(world, broker).filter(({ isr }) => isr.includes(id));
+  const kept = partitionsOf(world, broker).filter(({ partition }) => partition.isr.includes(id));
   const isFenced = viewOf(world).broker(id)?.fenced === true;
-  const hasSuccessor = (partition: PartitionState): boolean =>
-    partition.isr.some((other) => other !== id && isOnline(viewOf(world), partition, other));
+  const hasSuccessor = ({ partition }: PartitionAt): boolean =>
+    partition.isr.some((other) => other !== id && canLead(viewOf(world), partition, other));
   if (kept.some(hasSuccessor) || (kept.length === 0 && !isFenced))
     world.stop("crash-is-detected", `broker ${id} is in service ${withinMs} ms after its crash`);
   world.coverage.count(`fencing: ${isFenced ? "early" : "deferred"}`);
   broker.start();
-}
-
-/** False for a replica in a directory that its broker does not have. Such a replica cannot lead, even if it is in the ISR. */
-function isOnline(view: MetadataView, partition: PartitionState, brokerId: number): boolean {
-  const directory = partition.directories[partition.replicas.indexOf(brokerId)] ?? "";
-  const logDirs = view.broker(brokerId)?.logDirs ?? [];
-  return logDirs.length === 0 || logDirs.includes(directory) || UNKNOWN_DIRS.includes(directory);
 }
 
 function cutAllLinks(world: World): void {
@@ -249,8 +270,8 @@ function fencedSince(world: World, offset: number): number[] {
   return fenced;
 }
 
-function partitionsOf(world: World, { id }: Broker): PartitionState[] {
-  return [...viewOf(world).partitionsOfBroker(id)].map((at) => at.partition);
+function partitionsOf(world: World, { id }: Broker): PartitionAt[] {
+  return [...viewOf(world).partitionsOfBroker(id)];
 }
 
 function viewOf(world: World): MetadataView {

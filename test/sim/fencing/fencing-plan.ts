@@ -1,18 +1,12 @@
-/** The plans with early fencing and with the hold. They have their own range of seeds. */
+/** Adds early fencing and the hold to a plan. */
 
 import { Prng } from "../../../src/base/prng.ts";
 import type { ScheduledFault } from "../fault.ts";
 import { pick } from "../pick.ts";
-import { drawPlanWithoutDamage, FIRST_BROKER_ID, LONGEST_FAULTY_MS, type Plan } from "../plan.ts";
+import { FIRST_BROKER_ID, LONGEST_FAULTY_MS, type Plan } from "../plan.ts";
 
-export const FIRST_FENCING_SEED = 5_000_000;
-export const FENCING_SEEDS = 1_000_000;
 export const HOLD_MS = 40_000;
 const FENCING_PLAN_STREAM = 21;
-
-export function fencingPlanOf(seed: number): Plan {
-  return withFencingRules(drawPlanWithoutDamage(seed));
-}
 
 /** The same plan with both rules, and with more crashes of brokers. */
 export function withFencingRules(plan: Plan): Plan {
@@ -31,4 +25,9 @@ export function withFencingRules(plan: Plan): Plan {
     properties,
     faults: faults.sort((a, b) => a.atMs - b.atMs),
   };
+}
+
+/** How much longer than their sessions the controllers wait for brokers that all fall silent. */
+export function holdMsOf({ checksListeners }: Plan): number {
+  return checksListeners === true ? HOLD_MS : 0;
 }

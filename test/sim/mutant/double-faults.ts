@@ -1,15 +1,30 @@
 /** Planted bugs in the repair without a leader. */
 
-import { withDoubleFault } from "../damage/double-fault-plan.ts";
 import type { DoubleFault, Mishap } from "../fault.ts";
 import type { Plan } from "../plan.ts";
+import { NO_RATES } from "../world/network.ts";
 import type { Mutant } from "./mutant.ts";
 
 const file = "src/controller/health/leaderless-repair.ts";
 
+/** A static quorum of three without any other fault. */
 function after(survivor: DoubleFault["survivor"], ...mishaps: Mishap[]): (plan: Plan) => Plan {
-  return (plan) =>
-    withDoubleFault({ ...plan, isStatic: true }, { mishaps, survivor, downMs: 7000 });
+  return (plan) => ({
+    ...plan,
+    doubleFault: { mishaps, survivor, downMs: 7000 },
+    controllers: 3,
+    isStatic: true,
+    usesSql: true,
+    skewMs: [0, 0, 0],
+    olderBuilds: [],
+    clients: 1,
+    brokers: 3,
+    faults: [],
+    faultyEvents: 0,
+    totalEvents: 0,
+    rates: NO_RATES,
+    speeds: { delayMs: 10, spreadMs: 30, tailPerMille: 0, tailMs: 0, syncMs: 0, busyMs: 0 },
+  });
 }
 
 export const DOUBLE_FAULT_MUTANTS: readonly Mutant[] = [

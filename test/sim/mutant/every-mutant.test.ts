@@ -33,6 +33,7 @@ test("every invariant has a planted bug that it must detect", () => {
     "hold-ends",
     "progress-or-reason",
     "operations-end",
+    "maintenance-ends",
     "parks-only-when-idle",
     "parked-replies-are-current",
     "idle-cluster-parks",

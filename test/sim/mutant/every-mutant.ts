@@ -13,10 +13,12 @@ import { DOUBLE_FAULT_MUTANTS } from "./double-faults.ts";
 import { ELECTION_MUTANTS } from "./elections.ts";
 import { FENCING_MUTANTS } from "./fencing.ts";
 import { IDEMPOTENCY_MUTANTS } from "./idempotency.ts";
+import { MAINTENANCE_MUTANTS } from "./maintenance.ts";
 import { METADATA_MUTANTS } from "./metadata.ts";
 import type { Mutant } from "./mutant.ts";
 import { OPERATION_MUTANTS } from "./operations.ts";
 import { PARKING_MUTANTS } from "./parking.ts";
+import { POLICY_MUTANTS } from "./policies.ts";
 import { REPLICATION_MUTANTS } from "./replication.ts";
 import { SNAPSHOT_MUTANTS } from "./snapshots.ts";
 import { VOTER_MUTANTS } from "./voters.ts";
@@ -24,6 +26,8 @@ import { WORK_MUTANTS } from "./work.ts";
 import { WRITE_BEHIND_MUTANTS } from "./write-behind.ts";
 
 const withOperations = (plan: Plan): Plan => ({ ...plan, hasOperations: true });
+const withMaintenance = (plan: Plan): Plan => ({ ...plan, hasMaintenance: true });
+const withPolicies = (plan: Plan): Plan => ({ ...plan, hasPolicies: true });
 
 export const everyMutant: readonly Mutant[] = [
   ...ELECTION_MUTANTS,
@@ -34,6 +38,8 @@ export const everyMutant: readonly Mutant[] = [
   ...METADATA_MUTANTS,
   ...DISK_MUTANTS.map((mutant) => ({ favour: withReplacedDisks, ...mutant })),
   ...OPERATION_MUTANTS.map((mutant) => ({ ...mutant, favour: withOperations })),
+  ...MAINTENANCE_MUTANTS.map((mutant) => ({ ...mutant, favour: withMaintenance })),
+  ...POLICY_MUTANTS.map((mutant) => ({ ...mutant, favour: withPolicies })),
   ...IDEMPOTENCY_MUTANTS.map((mutant) => ({ ...mutant, needsIdempotencyKeys: true })),
   ...WRITE_BEHIND_MUTANTS.map((mutant) => ({ ...mutant, needsWriteBehind: true })),
   ...WORK_MUTANTS.map((mutant) => ({ ...mutant, needsWorkLimits: true })),

@@ -14,6 +14,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
     name: "closed-connections-ignored",
     detectedBy: "crash-is-detected",
     description: "a crashed broker keeps its partitions until its session ends",
+    favour: inEpisode("crashOne"),
     patches: [
       {
         file: "src/controller/active/broker-monitor.ts",
@@ -182,6 +183,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
     name: "last-leader-fenced-early",
     detectedBy: "no-partition-offline-early",
     description: "a crashed broker also leaves the partitions that no other broker can lead",
+    favour: inEpisode("crashOne"),
     patches: [
       {
         file: "src/state/partitions/broker-removal.ts",
@@ -194,6 +196,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
     name: "first-return-ends-hold",
     detectedBy: "silence-is-held",
     description: "the other brokers are fenced as soon as the first one has returned",
+    favour: inEpisode("cutAllLinks"),
     patches: [
       {
         file: "src/state/brokers/failure-detector.ts",
@@ -206,6 +209,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
     name: "endless-hold",
     detectedBy: "hold-ends",
     description: "the brokers of an abandoned cluster are never fenced",
+    favour: inEpisode("losePower"),
     patches: [
       {
         file: "src/state/brokers/failure-detector.ts",
@@ -218,6 +222,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
     name: "registration-before-fencing",
     detectedBy: "hold-ends",
     description: "after a power loss a broker registers before the others are fenced",
+    favour: inEpisode("losePower"),
     patches: [
       {
         file: "src/controller/active/broker-monitor.ts",

@@ -2,6 +2,7 @@
 
 import type { Prng } from "../../../src/base/prng.ts";
 import type { ApiRequest } from "../../../src/controller/call-table.ts";
+import { holdMsOf } from "../fencing/fencing-plan.ts";
 import { pick } from "../pick.ts";
 import type { Item } from "../world/scheduler.ts";
 import type { World } from "../world/world.ts";
@@ -82,11 +83,16 @@ export class Lulls {
   #begin(): void {
     const { scheduler, brokers, plan, trace, isHealed } = this.#world;
     if (isHealed) return;
-    if (brokers.some(({ isUp }) => isUp)) this.#calmUntilMs = scheduler.nowMs + LONGEST_MS;
+    if (scheduler.events < (plan.eventsBeforeLulls ?? 0)) {
+      scheduler.after(CHECK_PAUSE_MS, () => this.#begin());
+      return;
+    }
+    const longestMs = LONGEST_MS + holdMsOf(plan);
+    if (brokers.some(({ isUp }) => isUp)) this.#calmUntilMs = scheduler.nowMs + longestMs;
     for (const broker of brokers) broker.crash(false);
     // A short lull ends while the leader asks the voters.
     const isShort = !this.isCalm && this.#prng.below(4) === 0;
-    const forMs = isShort ? (plan.parkIdleMs ?? 0) + this.#prng.below(700) : LONGEST_MS;
+    const forMs = isShort ? (plan.parkIdleMs ?? 0) + this.#prng.below(700) : longestMs;
     trace.log("lull", () => `for up to ${forMs} ms`);
     this.#end = scheduler.after(forMs, () => this.end());
   }

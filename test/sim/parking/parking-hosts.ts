@@ -84,11 +84,12 @@ export class ParkingHosts {
     return new host.build.parkingCode.ParkedController(options).reply(request, host.wallMs);
   }
 
-  /** Performs `find-added-controllers`. The voters of these plans never change. */
+  /** Performs `find-added-controllers`. Where the voters change, all controllers exist from the start. */
   findAdded(instance: ControllerInstance): void {
-    const { scheduler, network } = this.#world;
+    const { scheduler, network, hosts } = this.#world;
     const { host } = instance;
-    const event = { kind: "added-controllers", ids: [], wasParked: this.#woken.has(host) } as const;
+    const ids = hosts.map(({ id }) => id).filter((id) => id !== host.id);
+    const event = { kind: "added-controllers", ids, wasParked: this.#woken.has(host) } as const;
     scheduler.after(2 * network.delayMs(host.id, 0), () => host.deliver(instance, event));
   }
 

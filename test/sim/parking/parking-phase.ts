@@ -1,5 +1,6 @@
 /** The last phase of a plan that parks: without faults and clients, the cluster must park, stay parked, and wake quickly. */
 
+import { holdMsOf } from "../fencing/fencing-plan.ts";
 import type { World } from "../world/world.ts";
 import { CLIENT_ID } from "./lulls.ts";
 
@@ -14,13 +15,15 @@ export function runParking(world: World): void {
   const { hosts, brokers, parking, plan } = world;
   // A controller with a fault keeps the cluster running, and so does one that is no voter.
   const staysAwake = hosts.some(({ instance, hasLostDisk }) => {
-    return hasLostDisk || (instance?.node.parts?.faults.current.length ?? 0) > 0;
+    const isOutside = hasLostDisk && plan.voterChanges === undefined;
+    return isOutside || (instance?.node.parts?.faults.current.length ?? 0) > 0;
   });
   if (plan.parkIdleMs === undefined || staysAwake) return;
   for (const broker of brokers) broker.crash(false);
   const running = () => hosts.filter((host) => !parking.isParked(host)).map(({ id }) => id);
-  if (!runUntil(world, PARKED_WITHIN_MS, () => running().length === 0))
-    world.stop("idle-cluster-parks", `${running()} run after ${PARKED_WITHIN_MS} ms`);
+  const withinMs = PARKED_WITHIN_MS + holdMsOf(plan);
+  if (!runUntil(world, withinMs, () => running().length === 0))
+    world.stop("idle-cluster-parks", `${running()} run after ${withinMs} ms`);
   const { wakes } = parking;
   if (runUntil(world, STAYS_PARKED_MS, () => parking.wakes > wakes))
     world.stop("idle-cluster-parks", `${running()} is woken without activity`);

@@ -1,21 +1,14 @@
-/** The plans in which the controllers park. They have their own range of seeds. */
+/** Lets the controllers of a plan park. */
 
 import { Prng } from "../../../src/base/prng.ts";
 import type { ScheduledFault } from "../fault.ts";
 import { pick } from "../pick.ts";
-import { drawPlanWithoutDamage, type Plan, withDamage } from "../plan.ts";
-import { withoutAdministrators } from "../smaller-plans.ts";
+import type { Plan } from "../plan.ts";
 
-export const FIRST_PARKING_SEED = 2_000_000;
-export const PARKING_SEEDS = 1_000_000;
 const PARKING_PLAN_STREAM = 15;
 /** The earliest time of a fault after which the cluster may never park again. */
 const FIRST_LASTING_MS = 60_000;
-
-export function parkingPlanOf(seed: number): Plan {
-  const plan = withoutAdministrators(drawPlanWithoutDamage(seed));
-  return withParking(seed % 4 === 0 && plan.controllers > 1 ? withDamage(plan) : plan);
-}
+const EVENTS_WITH_BROKERS = 5000;
 
 /** The same plan with controllers that park, and with lulls of the clients and brokers. */
 export function withParking(plan: Plan): Plan {
@@ -30,13 +23,23 @@ export function withParking(plan: Plan): Plan {
     crashBetweenSends: Math.min(crashBetweenSends, 1),
   };
   const faults: ScheduledFault[] = [];
+  let lastMs = 0;
   for (const fault of plan.faults) {
     const isLasting = fault.kind === "lose-disk" || fault.kind === "clock-jump";
     const earliestMs = isLasting ? FIRST_LASTING_MS : 0;
-    if (fault.atMs >= Math.max(earliestMs, (faults.at(-1)?.atMs ?? 0) + gapMs)) faults.push(fault);
+    if (plan.replacesDisks && "broker" in fault) faults.push(fault);
+    else if (fault.atMs >= Math.max(earliestMs, lastMs + gapMs)) {
+      faults.push(fault);
+      lastMs = fault.atMs;
+    }
   }
   const properties = { ...plan.properties, "quorate.park.idle.ms": String(parkIdleMs) };
   // A controller with a skewed clock has a fault, and does not park.
   const skewMs = plan.skewMs.map((ms) => Math.floor(ms / 5));
-  return { ...plan, parkIdleMs, properties, rates, skewMs, faults };
+  const parking = { ...plan, parkIdleMs, properties, rates, skewMs, faults };
+  // Brokers are down in the lulls, so the features that need them get events of their own.
+  const needsBrokers = plan.replacesDisks || plan.hasOperations || plan.hasMaintenance;
+  if (!needsBrokers) return parking;
+  const faultyEvents = plan.faultyEvents + EVENTS_WITH_BROKERS;
+  return { ...parking, eventsBeforeLulls: EVENTS_WITH_BROKERS, faultyEvents };
 }

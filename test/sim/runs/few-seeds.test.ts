@@ -6,8 +6,8 @@ import { Pool } from "../tool/pool.ts";
 import { runPlans } from "../tool/run-plans.ts";
 import { Tally } from "../tool/tally.ts";
 
-/** sample.test.ts runs the seeds up to 30. Seed 32 damages storage, and seed 33 has small snapshots. */
-const SEEDS = [31, 32, 33];
+/** sample.test.ts runs other seeds. These have damage, maintenance, and replaced disks. */
+const SEEDS = [2, 12, 31];
 
 test(`${SEEDS.length} seeds break no invariant`, async () => {
   // Other test files use the remaining cores.

@@ -2,6 +2,8 @@
 
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { currentCommit } from "../../harness/current-commit.ts";
+import { DAMAGE_KINDS } from "../damage/damage-plan.ts";
+import { featuresOf } from "../features.ts";
 import type { Run } from "../simulate.ts";
 import { seedsOfCommit } from "../tool/commit-seeds.ts";
 import { summarizeFailure } from "../tool/failure-report.ts";
@@ -10,21 +12,26 @@ import { NOT_EXPLAINED, unreachedStates, wronglyExplained } from "../tool/reacha
 import { regressionPlans, runPlans, seedsUpTo } from "../tool/run-plans.ts";
 import { Tally } from "../tool/tally.ts";
 
-const SEEDS = 300;
+const SEEDS = 400;
 /** The seeds from 1 to this one reach every state. */
 const LAST_FIXED_SEED = 2000;
 
 const pool = new Pool();
 const tally = new Tally();
+const withVoterChanges = new Tally();
 
 function print(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
 function unexplainedStates(): string[] {
-  return unreachedStates(tally.counts)
+  const states = unreachedStates(tally.counts)
     .filter(({ why }) => why === NOT_EXPLAINED)
     .map(({ state }) => state);
+  const faults = ["lose-disk", ...DAMAGE_KINDS].filter(
+    (kind) => !(`fault ${kind}` in withVoterChanges.counts),
+  );
+  return [...states, ...faults.map((kind) => `fault ${kind} while the voters change`)];
 }
 
 /** The seeds of a commit can miss a rare state by chance, which must not fail the test. */
@@ -39,6 +46,7 @@ function* fixedSeedsUntilAllIsReached(): Generator<number> {
 
 function addRun(run: Run): void {
   tally.add(run);
+  if (featuresOf(run.seed).includes("voterChanges")) withVoterChanges.add(run);
   // The test reports it only after all seeds, which takes minutes.
   if (run.failure !== null) print(summarizeFailure(run));
 }
@@ -69,7 +77,12 @@ test("the seeds have many acknowledged operations and elections", () => {
   expect(tally.epochs / tally.seeds).toBeGreaterThan(5);
 });
 
-test("every role, fault, record type and error code was reached, except the explained ones", () => {
+test("commits resume after many double faults, and wait with a reason after many others", () => {
+  const { "double fault: resumed": resumed = 0, "double fault: waits": waits = 0 } = tally.counts;
+  expect(Math.min(resumed, waits)).toBeGreaterThan((resumed + waits) / 10);
+});
+
+test("every role, fault, event of a feature, record type and error code was reached, except the explained ones", () => {
   expect(unexplainedStates()).toEqual([]);
   expect(wronglyExplained(tally.counts)).toEqual([]);
 });

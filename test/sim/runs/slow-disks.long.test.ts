@@ -1,7 +1,7 @@
 /** A quorum whose disks need seconds for each write is slow, but keeps its leader most of the time. */
 
 import { expect, test } from "vitest";
-import { drawPlanWithoutDamage, type Plan } from "../plan.ts";
+import { drawBasePlan, type Plan } from "../plan.ts";
 import { simulate } from "../simulate.ts";
 import { withoutAdministrators } from "../smaller-plans.ts";
 import { CURRENT_BUILD } from "../tool/build.ts";
@@ -10,7 +10,7 @@ const SLOW_FROM_MS = 3000;
 
 /** Three controllers without any other fault. A write to their disks takes up to `syncMs`. */
 function planWithSlowDisks(seed: number, syncMs: number): Plan {
-  const plan = withoutAdministrators(drawPlanWithoutDamage(seed));
+  const plan = withoutAdministrators(drawBasePlan(seed));
   const none = Object.fromEntries(Object.keys(plan.rates).map((what) => [what, 0]));
   return {
     ...plan,

@@ -1,9 +1,9 @@
 /** The job of a worker thread: runs one plan, with or without a planted bug. */
 
+import { drawPlan } from "../features.ts";
 import { everyMutant } from "../mutant/every-mutant.ts";
 import type { Plan } from "../plan.ts";
 import { type Run, simulate } from "../simulate.ts";
-import { planOf } from "../voters/voter-plan.ts";
 import type { Build } from "../world/controller-instance.ts";
 import type { Builds } from "../world/world.ts";
 import { CURRENT_BUILD, loadBuild, type Patch } from "./build.ts";
@@ -21,7 +21,7 @@ const loaded = new Map<string, Promise<Build>>();
 
 export async function runJob({ plan, mutant, keepLines }: Job): Promise<Run> {
   const builds = await buildsFor(mutant);
-  const drawn = typeof plan === "number" ? planOf(plan) : plan;
+  const drawn = typeof plan === "number" ? drawPlan(plan) : plan;
   return simulate(drawn, builds, { keepLines });
 }
 

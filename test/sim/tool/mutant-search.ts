@@ -1,7 +1,8 @@
 /** Finds the first seed that detects a planted bug. */
 
+import { withDamage } from "../damage/damage-plan.ts";
 import type { Mutant } from "../mutant/mutant.ts";
-import { drawPlanWithoutDamage, type Plan, withDamage } from "../plan.ts";
+import { drawBasePlan, type Plan } from "../plan.ts";
 import type { Failure } from "../simulate.ts";
 import {
   withoutAdministrators,
@@ -19,6 +20,8 @@ export interface Detection {
   /** The first seed that breaks an invariant (`detectedBy`, if given); null when none did. */
   readonly seed: number | null;
   readonly failure: Failure | null;
+  /** The duration of the search. */
+  readonly tookMs: number;
 }
 
 /**
@@ -45,24 +48,25 @@ function canShow(mutant: Mutant, plan: Plan): boolean {
   return !mutant.needsWriteBehind || plan.writeBehind !== undefined;
 }
 
-/** Runs the known seed and then seeds from 1 to `maxSeeds` until one detects the bug. */
+/**
+ * Runs the known seed and then seeds from 1 to `maxSeeds` until one detects the bug. A plan counts only if it passes without the
+ * bug: otherwise a mistake of a check, or another bug, would prove every planted one.
+ */
 export async function findDetectingSeed(
-  pool: Pool,
+  runner: Pick<Pool, "run">,
   mutant: Mutant,
   maxSeeds: number,
 ): Promise<Detection> {
-  let best: Detection = { mutant, seed: null, failure: null };
-  const plans = plansFor(mutant, maxSeeds);
-  const job = () => {
-    const next = best.seed === null ? plans.next() : null;
-    if (next === null || next.done) return null;
-    return { plan: next.value, mutant: mutant.name, keepLines: false };
-  };
-  await pool.runAll(job, ({ seed, failure }) => {
-    if (failure === null || !isDetection(mutant, failure)) return;
-    if (best.seed === null || seed < best.seed) best = { mutant, seed, failure };
-  });
-  return best;
+  const startedMs = performance.now();
+  const failureOf = async (plan: Plan, name: string | null) =>
+    (await runner.run({ plan, mutant: name, keepLines: false })).failure;
+  for (const plan of plansFor(mutant, maxSeeds)) {
+    const failure = await failureOf(plan, mutant.name);
+    if (failure === null || !isDetection(mutant, failure)) continue;
+    if ((await failureOf(plan, null)) !== null) continue;
+    return { mutant, seed: plan.seed, failure, tookMs: performance.now() - startedMs };
+  }
+  return { mutant, seed: null, failure: null, tookMs: performance.now() - startedMs };
 }
 
 /** The first invariant to break depends on the seed. */
@@ -81,7 +85,7 @@ function worldFor(mutant: Mutant, seed: number): Plan {
     needsWriteBehind = false,
     needsWorkLimits = false,
   } = mutant;
-  const { snapshots: _, ...drawn } = drawPlanWithoutDamage(seed);
+  const drawn = drawBasePlan(seed);
   let plan: Plan =
     mutant.needsSnapshots === true ? { ...drawn, snapshots: drawSnapshotLimits(seed) } : drawn;
   if (!needsWriteBehind) plan = withoutWriteBehind(plan);
@@ -93,8 +97,8 @@ function worldFor(mutant: Mutant, seed: number): Plan {
 }
 
 /** One line for the result of a planted bug. */
-export function formatDetection({ mutant, seed, failure }: Detection): string {
+export function formatDetection({ mutant, seed, failure, tookMs }: Detection): string {
   const name = mutant.name.padEnd(30);
   if (failure === null) return `${name} SURVIVES ${mutant.detectedBy ?? ""}`;
-  return `${name} ${failure.invariant.padEnd(26)} seed ${String(seed).padStart(4)}, event ${failure.atEvent}`;
+  return `${name} ${failure.invariant.padEnd(26)} seed ${String(seed).padStart(4)}, event ${failure.atEvent}, ${(tookMs / 1000).toFixed(0)} s`;
 }

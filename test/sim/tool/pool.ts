@@ -42,6 +42,11 @@ export class Pool {
     await Promise.all(lanes);
   }
 
+  /** Runs one job on the first thread, which must have no other. */
+  async run(job: Job): Promise<Run> {
+    return (await ask(this.#workers[0]!, job)) as Run;
+  }
+
   /** The lines of the core that no worker has executed, when `countsCode` is set. */
   async unreached(): Promise<Lines> {
     let unreached: Lines | null = null;

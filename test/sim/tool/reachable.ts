@@ -5,12 +5,12 @@
 
 import { EXTENSION_RECORDS } from "../../../src/protocol/extension-record.ts";
 import { RECORDS } from "../../../src/protocol/metadata-record.ts";
-import { DAMAGE_EVENTS, DAMAGE_KINDS } from "../damage/damage-plan.ts";
-import { drawPlan, FAULT_KINDS } from "../plan.ts";
-import { SNAPSHOT_EVENTS } from "../storage/owned-snapshots.ts";
+import { DAMAGE_KINDS } from "../damage/damage-plan.ts";
+import { drawBasePlan, FAULT_KINDS } from "../plan.ts";
 import { WRITE_BEHIND_EVENTS } from "../storage/write-behind-options.ts";
 import { WORK_EVENTS } from "../world/event-work.ts";
 import type { Counts } from "./coverage.ts";
+import { FEATURE_EVENTS } from "./feature-events.ts";
 
 interface UnreachedState {
   readonly state: string;
@@ -34,6 +34,7 @@ const ALTER_CONFIGS = [
   "GROUP_AUTHORIZATION_FAILED",
   "UNKNOWN_TOPIC_OR_PARTITION",
   "INVALID_CONFIG",
+  "POLICY_VIOLATION",
 ];
 
 /** The error codes of each API that some seed must get. */
@@ -55,6 +56,7 @@ const ANSWERS: Readonly<Record<string, readonly string[]>> = {
   ],
   alterPartitionReassignments: [
     "NONE",
+    "POLICY_VIOLATION",
     "NOT_CONTROLLER",
     "CLUSTER_AUTHORIZATION_FAILED",
     "UNKNOWN_TOPIC_OR_PARTITION",
@@ -109,6 +111,7 @@ const ANSWERS: Readonly<Record<string, readonly string[]>> = {
   ],
   createPartitions: [
     "NONE",
+    "POLICY_VIOLATION",
     "NOT_CONTROLLER",
     "REQUEST_TIMED_OUT",
     "TOPIC_AUTHORIZATION_FAILED",
@@ -120,6 +123,7 @@ const ANSWERS: Readonly<Record<string, readonly string[]>> = {
   ],
   createTopics: [
     "NONE",
+    "POLICY_VIOLATION",
     "NOT_CONTROLLER",
     "REQUEST_TIMED_OUT",
     "TOPIC_AUTHORIZATION_FAILED",
@@ -140,6 +144,7 @@ const ANSWERS: Readonly<Record<string, readonly string[]>> = {
   ],
   deleteTopics: [
     "NONE",
+    "POLICY_VIOLATION",
     "NOT_CONTROLLER",
     "REQUEST_TIMED_OUT",
     "TOPIC_AUTHORIZATION_FAILED",
@@ -238,13 +243,9 @@ const NOT_IN_TIME = "REQUEST_TIMED_OUT";
 
 const EXPLAINED: Readonly<Record<string, string>> = {
   "record abortTransaction": "a metadata transaction fits one batch, so none is ever aborted",
-  "record brokerMaintenance": "no simulated client reserves a broker",
   "record fenceBroker": "only logs of releases before metadata.version 3.3 hold it",
   "record unfenceBroker": "only logs of releases before metadata.version 3.3 hold it",
   "record removeAccessToken": "no simulated client revokes an access token",
-  "record removeTopicPolicy": "no simulated client sets a policy",
-  "record topicExemption": "no simulated client sets a policy",
-  "record topicPolicy": "no simulated client sets a policy",
   "record zkMigrationState": "only clusters that came from ZooKeeper have it",
 };
 
@@ -262,7 +263,7 @@ export function unreachedStates(counts: Readonly<Counts>): UnreachedState[] {
   const states = [
     ...ROLES.map((role) => `role ${role}`),
     ...[...FAULT_KINDS, ...DAMAGE_KINDS].map((kind) => `fault ${kind}`),
-    ...Object.keys(drawPlan(1).rates).map((rate) => `fault ${rate}`),
+    ...Object.keys(drawBasePlan(1).rates).map((rate) => `fault ${rate}`),
     ...Object.keys(RECORDS).map((type) => `record ${type}`),
     ...Object.keys(EXTENSION_RECORDS).map((type) => `record ${type}`),
     ...["key replayed", "key reused"],
@@ -271,11 +272,7 @@ export function unreachedStates(counts: Readonly<Counts>): UnreachedState[] {
     ),
     ...WRITE_BEHIND_EVENTS,
     ...WORK_EVENTS,
-    ...["start", "pause", "resume", "cancel", "rate", "recommission"].map(
-      (what) => `operation: ${what}`,
-    ),
-    ...DAMAGE_EVENTS,
-    ...SNAPSHOT_EVENTS,
+    ...Object.values(FEATURE_EVENTS).flat(),
     ...Object.entries(ANSWERS).flatMap(([api, codes]) => codes.map((code) => `${api}: ${code}`)),
   ];
   return states

@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import type { ScheduledFault } from "../fault.ts";
-import { drawPlan, type Plan } from "../plan.ts";
+import { drawBasePlan, type Plan } from "../plan.ts";
 import type { Failure } from "../simulate.ts";
 import { shrink } from "./shrink.ts";
 
@@ -12,7 +12,7 @@ const SIXTY: readonly ScheduledFault[] = Array.from({ length: 60 }, (_, i) => ({
   atMs: 100 * (i + 1),
 }));
 
-const BASE = drawPlan(1);
+const BASE = drawBasePlan(1);
 /** A large world with all features enabled. */
 const PLAN: Plan = {
   ...BASE,

@@ -10,6 +10,7 @@ import { KafkaLink } from "../clients/kafka-link.ts";
 import { pick } from "../pick.ts";
 import type { IndexedLog } from "../storage/indexed-log.ts";
 import type { ControllerHost } from "../world/controller-host.ts";
+import { runUntil } from "../world/recovery-phase.ts";
 import type { World } from "../world/world.ts";
 import { nameOf, voterSetsOf } from "./voter-sets.ts";
 
@@ -17,6 +18,8 @@ const ADMINISTRATOR_ID = 2002;
 const MAX_PENDING = 3;
 /** A controller that has crashed may have sent the record of a change. The network delays it at most this long. */
 const IN_TRANSIT_MS = 7000;
+const ADDED_WITHIN_MS = 40_000;
+const RETRY_MS = 200;
 
 interface Change {
   readonly kind: "add" | "remove";
@@ -39,16 +42,39 @@ export class VoterAdministrator {
   }
 
   start(): void {
-    const { scheduler, plan } = this.#world;
+    const { lulls, plan } = this.#world;
     const { voterChanges } = plan;
     if (voterChanges === undefined) return;
-    scheduler.after(this.#prng.below(2 * voterChanges.pauseMs), () => {
+    lulls.after(this.#prng.below(2 * voterChanges.pauseMs), () => {
       if (this.#world.isHealed) return;
-      if (voterChanges.startsStatic && (this.#committed?.offset ?? -1) < 0) this.#upgrade();
+      if (this.#isStatic) this.#upgrade();
       for (let i = pick(this.#prng, [1, 1, 2, 3]); i > 0; i--)
         this.#request(voterChanges.minVoters);
       this.start();
     });
+  }
+
+  /** After the faults, makes every controller a voter. Parking needs that, and a double fault has its victims among all. */
+  addAll(): void {
+    const world = this.#world;
+    const { voterChanges, parkIdleMs, doubleFault } = world.plan;
+    if (voterChanges === undefined || (parkIdleMs ?? doubleFault) === undefined) return;
+    const isMissing = (host: ControllerHost) => !this.voters.map(nameOf).includes(nameOf(host));
+    const endMs = world.scheduler.nowMs + ADDED_WITHIN_MS;
+    while (world.hosts.some(isMissing) || this.#pending.size > 0) {
+      const host = world.hosts.find(isMissing);
+      if (world.scheduler.nowMs > endMs)
+        world.stop("voters-can-be-added", `${host?.id} is no voter after ${ADDED_WITHIN_MS} ms`);
+      if (this.#isStatic) this.#upgrade();
+      else if (host !== undefined && this.#unansweredCount === 0)
+        this.#send(autoJoin(host, this.voters), this.#anyLeaderId());
+      runUntil(world, RETRY_MS, () => false, null);
+    }
+  }
+
+  get #isStatic(): boolean {
+    const { startsStatic = false } = this.#world.plan.voterChanges ?? {};
+    return startsStatic && (this.#committed?.offset ?? -1) < 0;
   }
 
   /** The newest committed voters. */

@@ -36,6 +36,7 @@ import { Indexes } from "../invariant/metadata/indexes.ts";
 import { Operations } from "../invariant/metadata/operations.ts";
 import { PartitionChanges } from "../invariant/metadata/partition-changes.ts";
 import { PartitionsHaveLeaders } from "../invariant/metadata/partitions-have-leaders.ts";
+import { PoliciesEnforced } from "../invariant/metadata/policies-enforced.ts";
 import { ProducerIds } from "../invariant/metadata/producer-ids.ts";
 import { Reassignments } from "../invariant/metadata/reassignments.ts";
 import { Settings } from "../invariant/metadata/settings.ts";
@@ -80,6 +81,7 @@ export function everyInvariant(): Invariant[] {
     new PartitionsHaveLeaders(),
     new Settings(),
     new Operations(),
+    new PoliciesEnforced(),
     new DelegationTokens(),
     new AclsEnforced(),
     new FullSessionBeforeFencing(),

@@ -140,7 +140,8 @@ export class FaultInjector {
     const world = this.#world;
     if (host.hasLostDisk || !world.damage.hasRoom(host) || world.damage.isDamaged(host))
       return false;
-    if (world.voterAdministrator.hasStaticVoters) return false;
+    // A static quorum cannot recognize a replaced disk.
+    if (world.plan.isStatic || world.voterAdministrator.hasStaticVoters) return false;
     const others = world.hosts.filter((other) => other !== host && !other.hasLostDisk);
     if (!others.every(({ disk }) => disk.durableEndOffset > 0)) return false;
     world.loseDisk(host);

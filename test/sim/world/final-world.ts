@@ -9,6 +9,7 @@ import type { VersionedStore } from "../../../src/state/table/versioned-store.ts
 import { MemoryLog } from "../../support/memory-log.ts";
 import { MemoryVersionedStore } from "../../support/memory-versioned-store.ts";
 import { stateImage } from "../../support/state-image.ts";
+import { canLead } from "../clients/broker-views.ts";
 import { remainingDamage } from "../damage/remaining-damage.ts";
 import type { Disk } from "../storage/disk.ts";
 import { settingsOf } from "../storage/stored-settings.ts";
@@ -16,7 +17,6 @@ import { wrongIndexes } from "./compare-indexes.ts";
 import { wrongSnapshots } from "./compare-snapshots.ts";
 import type { ControllerHost } from "./controller-host.ts";
 import type { FinalLeader, FinalPartition, FinalReplica, FinalWorld } from "./observation.ts";
-import { UNKNOWN_DIRS } from "./replica-disks.ts";
 import type { World } from "./world.ts";
 
 export function finalWorld(world: World): FinalWorld {
@@ -151,13 +151,8 @@ function partitionsOf(view: MetadataReader): FinalPartition[] {
   const partitions: FinalPartition[] = [];
   for (const { topicId } of view.topics("", Number.MAX_SAFE_INTEGER)) {
     for (const { partitionIndex, partition } of view.partitions(topicId)) {
-      const { leader, leaderEpoch, partitionEpoch, isr, elr, replicas, directories } = partition;
-      const able = replicas.filter((replica, i) => {
-        const broker = view.broker(replica);
-        if (broker === null || broker.fenced || broker.inControlledShutdown) return false;
-        const directory = directories[i] ?? "";
-        return UNKNOWN_DIRS.includes(directory) || broker.logDirs.includes(directory);
-      });
+      const { leader, leaderEpoch, partitionEpoch, isr, elr, replicas } = partition;
+      const able = replicas.filter((replica) => canLead(view, partition, replica));
       const epochs = { leaderEpoch, partitionEpoch };
       partitions.push({ topicId, partitionIndex, leader, ...epochs, isr, elr, replicas, able });
     }

@@ -172,6 +172,8 @@ export class InvariantChecker {
       for (const { type, version } of records) this.#coverage.count(`record ${type} v${version}`);
       const { timestampMs } = batch;
       const committed: CommittedEntry = { ...entry, timestampMs, records };
+      const previous = this.committedHistory.entryAt(batch.baseOffset - 1);
+      if (isNoOp(committed) && isNoOp(previous)) this.#coverage.count("NoOpRecords in a row");
       this.committedHistory.add(committed);
       this.committedHistory.batches.push(batch);
       for (const invariant of this.#onCommitted) invariant.onCommitted?.(committed, by, all);
@@ -191,6 +193,10 @@ export class InvariantChecker {
     );
     return true;
   }
+}
+
+function isNoOp(entry: CommittedEntry | null): boolean {
+  return entry?.records.length === 1 && entry.records[0]?.type === "noOp";
 }
 
 function formatOperation({ input, output }: TopicOperation, offset: number | null): string {

@@ -21,10 +21,10 @@ const MAX_IDLE_EVENTS_PER_SECOND = 40;
 const WRITES = 5;
 const EFFECTS: readonly string[] = ["created", "deleted", "grown"];
 
-export function runRecovery(world: World): void {
-  const { scheduler, plan } = world;
+/** Ends all faults, and runs until there is a leader and writes succeed. */
+export function runUntilWrites(world: World): void {
   heal(world);
-  const extraMs = 2 * plan.speeds.tailMs;
+  const extraMs = 2 * world.plan.speeds.tailMs;
   runUntil(
     world,
     LEADER_WITHIN_MS + extraMs,
@@ -34,15 +34,21 @@ export function runRecovery(world: World): void {
   const before = writesOf(world);
   const haveWritesResumed = (): boolean => writesOf(world) >= before + WRITES;
   runUntil(world, SETTLED_WITHIN_MS, haveWritesResumed, "writes-resume");
+}
+
+export function runRecovery(world: World): void {
+  const { scheduler, plan } = world;
+  const extraMs = 2 * plan.speeds.tailMs;
+  runUntilWrites(world);
   // The clients continue until the run has the planned number of events.
   const enough = plan.totalEvents - IDLE_MS / 10;
   while (scheduler.events < enough) scheduler.step();
   world.isOver = true;
   world.mover.finish();
+  world.maintainer.finish();
   world.undisturbedSinceMs = scheduler.nowMs;
   // Controllers and brokers that do not get there are reported by the invariants that check the end.
-  runUntilHealed(world);
-  if (world.damage.restartUnscrubbed()) runUntilHealed(world);
+  runUntilIntact(world);
   runUntil(world, SETTLED_WITHIN_MS + extraMs, () => isSettled(world), null);
   checkIdle(world);
   runFencing(world);
@@ -50,6 +56,13 @@ export function runRecovery(world: World): void {
   while (scheduler.events < plan.totalEvents) scheduler.step();
   runUntil(world, SETTLED_WITHIN_MS, () => isSettled(world), null);
   for (const client of world.clients) client.end();
+}
+
+/** Runs until all damage is repaired and, where the plan needs that, all controllers are voters. */
+export function runUntilIntact(world: World): void {
+  runUntilHealed(world);
+  if (world.damage.restartUnscrubbed()) runUntilHealed(world);
+  world.voterAdministrator.addAll();
 }
 
 function runUntilHealed(world: World): void {

@@ -11,11 +11,13 @@ import { MetadataReader } from "../../../src/state/table/metadata-reader.ts";
 import { Administrator } from "../clients/administrator.ts";
 import { Attacker } from "../clients/attacker.ts";
 import { Broker } from "../clients/broker.ts";
+import { BrokerMaintainer } from "../clients/broker-maintainer.ts";
 import { Client, TOPIC_NAMES } from "../clients/client.ts";
 import { GatewayCalls } from "../clients/gateway-call.ts";
 import type { KafkaLink } from "../clients/kafka-link.ts";
 import { LateRetries } from "../clients/late-retries.ts";
 import { Operator } from "../clients/operator.ts";
+import { PolicyAuthor } from "../clients/policy-author.ts";
 import { ReplicaMover } from "../clients/replica-mover.ts";
 import { TopicPoller } from "../clients/topic-poller.ts";
 import { DamageInjector } from "../damage/damage-injector.ts";
@@ -68,6 +70,8 @@ const STREAMS = {
   lateRetries: 400,
   mover: 500,
   disks: 600,
+  maintenance: 800,
+  policies: 900,
 } as const;
 
 /** Decoded metadata is compared with the stored one after one in this many changes of a log. */
@@ -90,6 +94,8 @@ export class World {
   readonly lateRetries: LateRetries;
   readonly attacker: Attacker;
   readonly mover: ReplicaMover;
+  readonly maintainer: BrokerMaintainer;
+  readonly policyAuthor: PolicyAuthor;
   readonly diskOperator: DiskOperator;
   readonly operator: Operator;
   readonly watcher: TopicPoller;
@@ -108,6 +114,8 @@ export class World {
   isHealed = false;
   /** Clients start no new operations. */
   isOver = false;
+  /** While true, leaders add replicas to their ISRs although all other requests have ended. */
+  expandsIsrs = false;
   /** Since when no changes are requested; 0 before that. */
   undisturbedSinceMs = 0;
   readonly #builds: Builds;
@@ -151,6 +159,8 @@ export class World {
     this.lateRetries = new LateRetries(this, this.#stream(STREAMS.lateRetries));
     this.mover = new ReplicaMover(this, this.#stream(STREAMS.mover));
     this.diskOperator = new DiskOperator(this, this.#stream(STREAMS.disks));
+    this.maintainer = new BrokerMaintainer(this, this.#stream(STREAMS.maintenance));
+    this.policyAuthor = new PolicyAuthor(this, this.#stream(STREAMS.policies));
     this.attacker = new Attacker(this, this.#stream(STREAMS.attacker));
     this.operator = new Operator(this, this.#stream(STREAMS.operator));
     this.watcher = new TopicPoller(this, this.#stream(STREAMS.watcher));
@@ -165,6 +175,10 @@ export class World {
   /** Whether a fault may begin now. */
   get allowsFaults(): boolean {
     return !this.isHealed && !this.damage.isCalm && !this.lulls.isCalm;
+  }
+
+  get pauseFactor(): number {
+    return this.isHealed ? 1 : (this.plan.pauseFactor ?? 1);
   }
 
   get committedEndOffset(): number {

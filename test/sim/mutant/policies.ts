@@ -1,0 +1,30 @@
+/** Planted bugs in topic policies. */
+
+import type { Mutant } from "./mutant.ts";
+
+export const POLICY_MUTANTS: readonly Mutant[] = [
+  {
+    name: "protection-ignored",
+    detectedBy: "policies-enforced",
+    description: "a topic that was never exempted counts as exempt",
+    patches: [
+      {
+        file: "src/state/policies/policy-check.ts",
+        find: "this.#set.exemptions.get(topicId) ?? 0",
+        replace: "this.#set.exemptions.get(topicId) ?? Infinity",
+      },
+    ],
+  },
+  {
+    name: "totals-counted-once",
+    detectedBy: "policies-enforced",
+    description: "the totals of a policy miss the topics that are created after the first count",
+    patches: [
+      {
+        file: "src/state/policies/topic-totals.ts",
+        find: "if (this.#counts.size === 0 || isInternal(name)) return;",
+        replace: "return;",
+      },
+    ],
+  },
+];
