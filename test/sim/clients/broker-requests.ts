@@ -3,13 +3,25 @@
  * AssignReplicasToDirs.
  */
 
-import type { PartitionAt } from "../../../src/state/model/metadata-view.ts";
+import type { MetadataView, PartitionAt } from "../../../src/state/model/metadata-view.ts";
+import { partitionKey } from "../messages/broker-disks.ts";
+import { pick } from "../pick.ts";
 import type { World } from "../world/world.ts";
 import type { Broker } from "./broker.ts";
 
 const PAUSE_MS = 400;
 /** Maximum number of partitions in an AlterPartition request. */
 const MAX_PARTITIONS = 4;
+
+interface Member {
+  readonly brokerId: number;
+  readonly brokerEpoch: bigint;
+}
+
+interface Proposal {
+  readonly at: PartitionAt;
+  readonly members: readonly Member[];
+}
 
 export class BrokerRequests {
   readonly #world: World;
@@ -39,41 +51,74 @@ export class BrokerRequests {
   #act(): void {
     const { prng } = this.#broker;
     const drawn = prng.below(20);
-    if (drawn < 12 || this.#world.isOver) this.#alterPartitions();
+    // The loss of a disk is noticed only if its replicas were reported, which a stock broker does within a second.
+    if (this.#world.plan.replacesDisks && !this.#world.isOver && prng.below(3) === 0) this.#assignDirs();
+    else if (drawn < 12 || this.#world.isOver) this.#alterPartitions();
     else if (drawn < 15) this.#allocateProducerIds();
     else if (drawn < 19) this.#assignDirs();
     else if (!this.#world.isHealed && prng.below(4) === 0) {
-      const [, second] = this.#broker.logDirs;
+      const [, second] = this.#broker.disks.directories;
       if (second !== undefined) this.failedDirs = [second];
     }
   }
 
-  /** Some of the partitions that it leads according to its image. */
-  #led(): PartitionAt[] {
-    const { image, id, prng } = this.#broker;
-    const led: PartitionAt[] = [];
-    for (const at of image.view().partitionsOfBroker(id)) {
+  /** The partitions of which it has a replica, according to its image. */
+  #own(view: MetadataView): PartitionAt[] {
+    const { id } = this.#broker;
+    return [...view.partitionsOfBroker(id)].filter(({ partition }) =>
+      partition.replicas.includes(id),
+    );
+  }
+
+  /** Replicates all partitions that it leads, and returns new ISRs for some of them. */
+  #lead(view: MetadataView): Proposal[] {
+    const { id, prng, replication } = this.#broker;
+    const { isOver, plan } = this.#world;
+    const isServing = replication.currentView() !== null;
+    const proposals: Proposal[] = [];
+    for (const at of this.#own(view)) {
       const { leader, isr, replicas } = at.partition;
-      if (leader === id && (!this.#world.isOver || isr.length < replicas.length)) led.push(at);
+      if (leader !== id) continue;
+      const caughtUp = isServing ? replication.lead(view, at) : new Map<number, bigint>();
+      if (!isOver || isr.length < replicas.length)
+        proposals.push({ at, members: this.#drawIsr(view, at, caughtUp) });
     }
-    prng.shuffle(led);
-    return this.#world.plan.replacesDisks ? led : led.slice(0, MAX_PARTITIONS);
+    prng.shuffle(proposals);
+    return plan.replacesDisks ? proposals : proposals.slice(0, MAX_PARTITIONS);
+  }
+
+  /** A leader may remove any follower from the ISR, and add one that has caught up. */
+  #drawIsr(
+    view: MetadataView,
+    { partition }: PartitionAt,
+    caughtUp: ReadonlyMap<number, bigint>,
+  ): Member[] {
+    const { id, prng } = this.#broker;
+    // The loss of a disk matters most when the leader is alone in the ISR.
+    const shrinks = this.#world.plan.replacesDisks ? 1 : 0;
+    return partition.replicas.flatMap((brokerId) => {
+      const broker = view.broker(brokerId);
+      const epoch = BigInt(broker?.epoch ?? -1);
+      const brokerEpoch = partition.isr.includes(brokerId) ? epoch : caughtUp.get(brokerId);
+      if (brokerEpoch === undefined) return [];
+      const isWanted = this.#world.isHealed
+        ? broker?.fenced === false && brokerEpoch === epoch
+        : prng.below(3) > shrinks;
+      return brokerId === id || isWanted ? { brokerId, brokerEpoch } : [];
+    });
   }
 
   #alterPartitions(): void {
-    const { id, epoch, prng, image } = this.#broker;
-    const led = this.#led();
-    if (led.length === 0) return;
-    const view = image.view();
+    const { id, epoch, prng, image, replication } = this.#broker;
+    const proposals = this.#lead(image.view());
+    if (proposals.length === 0) return;
     // Some requests are invalid.
     const invalidKind = prng.below(30);
-    // The loss of a disk matters most when the leader is alone in the ISR.
-    const shrinks = this.#world.plan.replacesDisks ? 1 : 0;
-    const topics = led.map(({ topicId, partitionIndex, partition }) => {
-      const isr = partition.replicas.filter(
-        (replica) =>
-          (replica === id && invalidKind !== 0) ||
-          (this.#world.isHealed ? view.broker(replica)?.fenced === false : prng.below(3) > shrinks),
+    const topics = proposals.map(({ at, members }) => {
+      const { topicId, partitionIndex, partition } = at;
+      replication.propose(
+        at,
+        members.map(({ brokerId }) => brokerId),
       );
       return {
         topicId,
@@ -83,10 +128,9 @@ export class BrokerRequests {
             leaderEpoch: partition.leaderEpoch,
             partitionEpoch: partition.partitionEpoch,
             leaderRecoveryState: 0,
-            newIsrWithEpochs: isr.map((brokerId) => ({
-              brokerId,
-              brokerEpoch: BigInt(view.broker(brokerId)?.epoch ?? -1),
-            })),
+            newIsrWithEpochs: members.filter(
+              ({ brokerId }) => brokerId !== id || invalidKind !== 0,
+            ),
           },
         ],
       };
@@ -116,32 +160,36 @@ export class BrokerRequests {
     });
   }
 
-  /** Like a stock broker, creates the replicas that are in none of its directories. False if there are none. */
-  #assignHomeless(own: readonly PartitionAt[]): boolean {
-    const { id, epoch, logDirs } = this.#broker;
-    const topics = own.flatMap(({ topicId, partitionIndex, partition }) => {
-      const directory = partition.directories[partition.replicas.indexOf(id)];
-      const isHomeless = directory !== undefined && !logDirs.includes(directory);
-      return isHomeless ? { topicId, partitions: [{ partitionIndex }] } : [];
+  /** Like a stock broker, creates its replicas and reports those that are not in their assigned directories. False if there are none. */
+  #reportDirectories(own: readonly PartitionAt[]): boolean {
+    const { id, epoch, disks } = this.#broker;
+    const directories = own.flatMap(({ topicId, partitionIndex, partition }) => {
+      const assigned = partition.directories[partition.replicas.indexOf(id)]!;
+      const { directory } = disks.open(partitionKey(topicId, partitionIndex), assigned);
+      const topics = [{ topicId, partitions: [{ partitionIndex }] }];
+      return directory === assigned ? [] : { id: directory, topics };
     });
-    if (topics.length === 0) return false;
-    const directories = [{ id: logDirs[0] ?? "", topics }];
+    if (directories.length === 0) return false;
     const request = { brokerId: id, brokerEpoch: epoch, directories };
     this.#broker.call("assignReplicasToDirs", request, () => {});
     return true;
   }
 
+  /** Brings its disks up to date with the metadata, or moves one replica to a random directory. */
   #assignDirs(): void {
-    const { id, epoch, prng, image, logDirs } = this.#broker;
-    const view = image.view();
-    const own: PartitionAt[] = [];
-    for (const at of view.partitionsOfBroker(id)) own.push(at);
-    if (this.#world.plan.replacesDisks && this.#assignHomeless(own)) return;
-    const [at] = own.splice(prng.below(Math.max(1, own.length)), 1);
-    if (at === undefined) return;
-    const dir = logDirs[prng.below(logDirs.length)] ?? "";
+    const { id, epoch, prng, disks, replication } = this.#broker;
+    const view = replication.currentView();
+    if (view === null) return;
+    const own = this.#own(view);
+    replication.deleteOthers(own);
+    if (own.length === 0 || (this.#world.plan.replacesDisks && this.#reportDirectories(own)))
+      return;
+    const at = pick(prng, own);
+    const dir = pick(prng, disks.directories);
     const [{ topicId: anyTopic } = at] = view.topics("", 1);
     const topicId = prng.below(8) === 0 ? anyTopic : at.topicId;
+    const moved = disks.logs.get(partitionKey(topicId, at.partitionIndex));
+    if (moved !== undefined) moved.directory = dir;
     const partitions = [{ partitionIndex: at.partitionIndex }];
     const directories = [{ id: dir, topics: [{ topicId, partitions }] }];
     this.#broker.call(

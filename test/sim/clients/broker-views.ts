@@ -1,7 +1,7 @@
 /** Reads the metadata as the simulated brokers have it. */
 
 import type { MetadataView, PartitionState } from "../../../src/state/model/metadata-view.ts";
-import { UNKNOWN_DIRS } from "../world/replica-disks.ts";
+import { UNKNOWN_DIRS } from "../messages/broker-disks.ts";
 import type { World } from "../world/world.ts";
 
 /** The newest metadata that a broker has. */

@@ -1,6 +1,6 @@
 /**
- * A simulated broker: registers, sends heartbeats, reads the metadata log, changes ISRs of the partitions that it leads, and
- * crashes, pauses or shuts down when a fault says so. It uses Kafka connections only.
+ * A simulated broker: registers, sends heartbeats, reads the metadata log, replicates messages, and crashes, pauses or
+ * shuts down when a fault says so. It reaches the controllers over Kafka connections only.
  */
 
 import { BROKER_FEATURES } from "../../../host/local/demo/broker-features.ts";
@@ -9,6 +9,8 @@ import type { Prng } from "../../../src/base/prng.ts";
 import { randomUuid } from "../../../src/base/uuid.ts";
 import type { ApiName, RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
 import type { ConnectOutcome } from "../../../src/state/brokers/listener-history.ts";
+import { BrokerDisks } from "../messages/broker-disks.ts";
+import { Replication } from "../messages/replication.ts";
 import type { World } from "../world/world.ts";
 import { BrokerImage } from "./broker-image.ts";
 import { BrokerRequests } from "./broker-requests.ts";
@@ -25,13 +27,13 @@ export class Broker {
   readonly id: number;
   readonly image: BrokerImage;
   readonly prng: Prng;
+  readonly disks: BrokerDisks;
+  readonly replication: Replication;
   readonly #world: World;
   readonly #directory: LeaderHint;
   readonly #duties: BrokerRequests;
   #link: KafkaLink | null = null;
   #incarnationId = "";
-  logDirs: readonly string[];
-  #formerLogDirs: readonly string[] | null = null;
   /** -1 while it is not registered. */
   epoch = -1n;
   #previousEpoch = -1n;
@@ -56,7 +58,17 @@ export class Broker {
     const version = [16, 17, 18][id % 3] ?? 18;
     this.image = new BrokerImage(world, id, version, this.#directory);
     this.#duties = new BrokerRequests(world, this);
-    this.logDirs = [randomUuid(prng), randomUuid(prng)];
+    this.disks = new BrokerDisks(prng);
+    this.replication = new Replication(world, this);
+  }
+
+  get isPaused(): boolean {
+    return this.#pausedUntilMs > this.#world.scheduler.nowMs;
+  }
+
+  /** The log directories that it reports as offline. */
+  get failedDirs(): readonly string[] {
+    return this.#duties.failedDirs;
   }
 
   /** Starts a new incarnation. */
@@ -155,7 +167,7 @@ export class Broker {
     const { scheduler } = this.#world;
     scheduler.after(delayMs, () => {
       if (!this.isAlive(incarnation)) return;
-      if (this.#pausedUntilMs > scheduler.nowMs) this.#stalled.push({ incarnation, act });
+      if (this.isPaused) this.#stalled.push({ incarnation, act });
       else act();
     });
   }
@@ -168,7 +180,7 @@ export class Broker {
       listeners: this.#listeners(),
       features: BROKER_FEATURES,
       rack: this.id % 2 === 0 ? `rack-${this.id % 4}` : null,
-      logDirs: this.logDirs,
+      logDirs: this.disks.directories,
       previousBrokerEpoch: this.#previousEpoch,
     };
     this.call("brokerRegistration", body, (response) => {
@@ -203,7 +215,7 @@ export class Broker {
       currentMetadataOffset: BigInt(this.image.appliedOffset),
       wantFence: false,
       wantShutDown: this.#shutDownForMs !== null,
-      offlineLogDirs: this.#duties.failedDirs,
+      offlineLogDirs: this.failedDirs,
     };
     this.call("brokerHeartbeat", body, (response) => {
       if (response?.errorCode === ErrorCode.STALE_BROKER_EPOCH) {
@@ -221,7 +233,7 @@ export class Broker {
       const downMs = this.#shutDownForMs;
       if (response.shouldShutDown && downMs !== null) {
         this.#end();
-        if (this.#world.plan.replacesDisks && this.prng.below(3) === 0) this.#replaceDisks();
+        if (this.#world.plan.replacesDisks) this.#serviceDisks();
         this.#world.scheduler.after(downMs, () => this.start());
         return;
       }
@@ -230,11 +242,18 @@ export class Broker {
     });
   }
 
+  /** What an operator does while the broker is shut down. */
+  #serviceDisks(): void {
+    const drawn = this.prng.below(8);
+    if (drawn < 2) this.#replaceDisks();
+    else if (drawn < 3) this.disks.moveToNewDirectory();
+  }
+
   #replaceDisks(): void {
     this.#world.coverage.count("broker: disks replaced");
-    const former = this.#world.plan.swapsDisks ? this.#formerLogDirs : null;
-    this.#formerLogDirs = former === null ? this.logDirs : null;
-    this.logDirs = former ?? this.logDirs.map(() => randomUuid(this.prng));
+    this.#world.checker.brokerDisksLeaving(this.id);
+    if (this.#world.plan.swapsDisks) this.disks.swap();
+    else this.disks.replace();
   }
 
   #end(): void {

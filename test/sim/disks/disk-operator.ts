@@ -1,7 +1,8 @@
-/** Keeps a topic whose partitions live long enough to lose disks, and reassigns and elects among its offline partitions. */
+/** Keeps a topic whose partitions live long enough to lose disks, moves its replicas, and elects leaders for offline partitions. */
 
 import type { Prng } from "../../../src/base/prng.ts";
 import type { ApiRequest } from "../../../src/controller/call-table.ts";
+import type { PartitionAt } from "../../../src/state/model/metadata-view.ts";
 import { SERIAL_CONFIG } from "../invariant/clients/topics-as-requested.ts";
 import { pick } from "../pick.ts";
 import type { World } from "../world/world.ts";
@@ -10,6 +11,8 @@ const CLIENT_ID = 6500;
 const PAUSE_MS = 500;
 const TOPIC = "disks";
 const PARTITIONS = 48;
+/** The moves that one request starts. */
+const MOVES = 3;
 const UNCLEAN = 1;
 const timeoutMs = 3000;
 
@@ -33,32 +36,56 @@ export class DiskOperator {
 
   #act(): void {
     const prng = this.#prng;
-    const { brokers, checker } = this.#world;
-    const view = pick(prng, brokers).image.view();
+    const view = pick(prng, this.#world.brokers).image.view();
     const topic = view.topicByName(TOPIC);
     if (topic === null) {
       this.#create();
       return;
     }
-    // The other partitions show whether the controller ends an outage by itself.
-    const offline = [...view.partitions(topic.topicId)].filter(
-      (at) => at.partition.leader < 0 && at.partitionIndex < PARTITIONS / 2,
+    const all = [...view.partitions(topic.topicId)];
+    const moved = all.filter(
+      ({ partition }) => partition.leader >= 0 && partition.addingReplicas.length === 0,
     );
-    if (offline.length === 0) return;
-    const { partitionIndex, partition } = pick(prng, offline);
-    const partitions = [{ topic: TOPIC, partitionIndex }];
-    const { id } = pick(prng, brokers);
-    const drawn = prng.below(4);
-    if (drawn < 2) {
-      const replicas = drawn === 0 ? [id, ...partition.replicas] : partition.isr;
+    if (moved.length > 0)
+      this.#moveFromLeaders(Array.from({ length: MOVES }, () => pick(prng, moved)));
+    const offline = all.filter(({ partition }) => partition.leader < 0);
+    if (offline.length > 0) this.#resolve(pick(prng, offline));
+  }
+
+  /** The completion of such a move is also an election. */
+  #moveFromLeaders(moved: readonly PartitionAt[]): void {
+    const ids = this.#world.brokers.map(({ id }) => id);
+    const partitions = [...new Set(moved)].map(({ partitionIndex, partition }) => {
+      const remaining = partition.replicas.filter((id) => id !== partition.leader);
+      const others = ids.filter((id) => !partition.replicas.includes(id));
+      const replicas = others.length === 0 ? remaining : [pick(this.#prng, others), ...remaining];
+      return { partitionIndex, replicas };
+    });
+    this.#write("alterPartitionReassignments", {
+      topics: [{ name: TOPIC, partitions }],
+      timeoutMs,
+    });
+  }
+
+  #resolve({ partitionIndex, partition }: PartitionAt): void {
+    const { brokers, checker } = this.#world;
+    const { id } = pick(this.#prng, brokers);
+    // Nobody accepts a loss in the other partitions, so they must keep their messages.
+    const drawn = this.#prng.below(partitionIndex < PARTITIONS / 2 ? 6 : 3);
+    if (drawn < 3) {
+      const replicas = [[id, ...partition.replicas], [...partition.isr, ...partition.elr], null][
+        drawn
+      ];
       const topics = [{ name: TOPIC, partitions: [{ partitionIndex, replicas }] }];
       this.#write("alterPartitionReassignments", { topics, timeoutMs });
-    } else if (drawn === 2) {
-      checker.uncleanElectionRequested({ id: this.#world.nextSerial(), partitions });
+      return;
+    }
+    const partitions = [{ topic: TOPIC, partitionIndex }];
+    checker.uncleanElectionRequested({ id: this.#world.nextSerial(), partitions });
+    if (drawn < 5) {
       const topicPartitions = [{ topic: TOPIC, partitions: [partitionIndex] }];
       this.#write("electLeaders", { electionType: UNCLEAN, topicPartitions, timeoutMs });
     } else {
-      checker.uncleanElectionRequested({ id: this.#world.nextSerial(), partitions, leader: id });
       const choice = { leaderId: id, acceptsDataLoss: false, partitions };
       this.#send({ kind: "choose-leader", sender: null, choice });
     }

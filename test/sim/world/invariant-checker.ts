@@ -3,6 +3,7 @@
 import { decodeRecord, type MetadataRecord } from "../../../src/protocol/metadata-record.ts";
 import { readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
 import type { TopicOperation } from "../linear/topic-model.ts";
+import type { Message } from "../messages/replica-log.ts";
 import type { Coverage } from "../tool/coverage.ts";
 import { CommittedHistory } from "./committed-history.ts";
 import type { ControllerHost } from "./controller-host.ts";
@@ -13,6 +14,7 @@ import {
   type IdempotentResponse,
   type Invariant,
   InvariantBroken,
+  type MessageStorage,
   type Probe,
   type ReplicaView,
   type SettingAcknowledgement,
@@ -153,6 +155,26 @@ export class InvariantChecker {
 
   uncleanElectionDone(id: number): void {
     for (const invariant of this.#invariants) invariant.onUncleanElectionDone?.(id);
+  }
+
+  storesMessages(disks: MessageStorage["disks"]): void {
+    const count = (situation: string) => this.#coverage.count(situation);
+    for (const invariant of this.#invariants) invariant.onMessageStorage?.({ disks, count });
+  }
+
+  messagesAcknowledged(key: string, messages: readonly Message[]): void {
+    this.#coverage.count("messages: acknowledged");
+    for (const invariant of this.#invariants) invariant.onMessagesAcknowledged?.(key, messages);
+  }
+
+  messagesTruncated(key: string, brokerId: number, messages: readonly Message[]): void {
+    this.#coverage.count("messages: truncated");
+    for (const invariant of this.#invariants)
+      invariant.onMessagesTruncated?.(key, brokerId, messages);
+  }
+
+  brokerDisksLeaving(brokerId: number): void {
+    for (const invariant of this.#invariants) invariant.onBrokerDisksLeaving?.(brokerId);
   }
 
   #commit(host: ControllerHost, by: ReplicaView): void {

@@ -3,6 +3,8 @@
 import type { MetadataRecord } from "../../../src/protocol/metadata-record.ts";
 import type { ReplicaKey } from "../../../src/raft/membership/voter-set.ts";
 import type { TopicOperation } from "../linear/topic-model.ts";
+import type { BrokerDisks } from "../messages/broker-disks.ts";
+import type { Message } from "../messages/replica-log.ts";
 import type { LogChange } from "../storage/disk.ts";
 import type { AclText, SettingChange } from "./setting.ts";
 
@@ -170,11 +172,17 @@ export interface Probe {
 /** A request for unclean elections, from when it is sent until its outcome is known. */
 export interface UncleanElection {
   readonly id: number;
-  /** The leader, if the request names one. */
-  readonly leader?: number;
   readonly partitions:
     | readonly { readonly topic: string; readonly partitionIndex: number }[]
     | null;
+}
+
+/** Where the brokers keep their messages. */
+export interface MessageStorage {
+  /** By broker id. */
+  readonly disks: ReadonlyMap<number, BrokerDisks>;
+  /** Counts a situation for the coverage of the runs. */
+  count(situation: string): void;
 }
 
 /** The response to a change with an idempotency key. */
@@ -294,5 +302,13 @@ export interface Invariant {
   onUncleanElectionRequested?(election: UncleanElection): void;
   /** The outcome is known: no more elections follow. */
   onUncleanElectionDone?(id: number): void;
+  /** Once, before the run. */
+  onMessageStorage?(storage: MessageStorage): void;
+  /** The leader of a partition has acknowledged messages to their producer. */
+  onMessagesAcknowledged?(key: string, messages: readonly Message[]): void;
+  /** A follower has removed messages that its leader lacks. */
+  onMessagesTruncated?(key: string, brokerId: number, messages: readonly Message[]): void;
+  /** A broker is about to lose its disks, or to swap them for others. */
+  onBrokerDisksLeaving?(brokerId: number): void;
   onEnd?(world: FinalWorld): void;
 }

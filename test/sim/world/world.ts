@@ -146,6 +146,7 @@ export class World {
     this.brokers = Array.from({ length: plan.brokers }, (_, i) => {
       return new Broker(this, FIRST_BROKER_ID + i, this.#stream(STREAMS.brokers + i));
     });
+    this.checker.storesMessages(new Map(this.brokers.map(({ id, disks }) => [id, disks])));
     this.clients = Array.from({ length: plan.clients }, (_, i) => {
       return new Client(this, FIRST_CLIENT_ID + i, this.#stream(STREAMS.clients + i));
     });

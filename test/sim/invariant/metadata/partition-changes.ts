@@ -13,7 +13,7 @@ import {
   type UncleanElection,
 } from "../../world/observation.ts";
 import { configKey, featureKey } from "../../world/setting.ts";
-import { SettingHistory } from "../../world/setting-history.ts";
+import { UncleanConsent } from "../../world/unclean-consent.ts";
 
 interface Partition {
   replicas: readonly number[];
@@ -32,7 +32,6 @@ const NO_CHANGE = -2;
 const NONE = -1;
 const TOPIC = 2;
 const BROKER = 4;
-const UNCLEAN = "unclean.leader.election.enable";
 const MIN_ISR = "min.insync.replicas";
 const ELR = featureKey("eligible.leader.replicas.version");
 
@@ -41,22 +40,19 @@ export class PartitionChanges implements Invariant {
   readonly #partitions = new Map<string, Partition>();
   /** Registered brokers; active are those that are neither fenced nor in controlled shutdown. */
   readonly #active = new Map<number, { fenced: boolean; leaving: boolean }>();
-  readonly #names = new Map<string, string>();
-  readonly #settings = new SettingHistory();
-  /** Requested elections without a known outcome. */
-  readonly #uncleanElections = new Map<number, UncleanElection>();
+  readonly #consent = new UncleanConsent();
 
   onUncleanElectionRequested(election: UncleanElection): void {
-    this.#uncleanElections.set(election.id, election);
+    this.#consent.onRequested(election);
   }
 
   onUncleanElectionDone(id: number): void {
-    this.#uncleanElections.delete(id);
+    this.#consent.onDone(id);
   }
 
   onCommitted(entry: CommittedEntry): void {
     const { records, baseOffset } = entry;
-    const changed = this.#settings.apply(entry);
+    const changed = this.#consent.apply(entry);
     // A batch is visible as a whole, so its changes of brokers apply to all its records.
     for (const { type, data } of records) {
       if (type === "registerBroker") {
@@ -72,8 +68,7 @@ export class PartitionChanges implements Invariant {
       }
     }
     for (const { type, data } of records) {
-      if (type === "topic") this.#names.set(data.topicId, data.name);
-      else if (type === "partition") this.#create(data, baseOffset);
+      if (type === "partition") this.#create(data, baseOffset);
       else if (type === "partitionChange") this.#move(data, baseOffset);
       else if (type === "clearElr") this.#clearElr(data.topicName);
       else if (type === "removeTopic") this.#removeAll(data.topicId);
@@ -170,7 +165,9 @@ export class PartitionChanges implements Invariant {
     };
     this.#checkShape(key, at, after);
     this.#checkElr(key, at, before, after);
-    const isUnclean = this.#allowsUnclean(data.topicId, data.partitionId, at);
+    const isUnclean =
+      this.#consent.isEnabled(data.topicId, at) ||
+      this.#consent.isRequested({ topicId: data.topicId, partitionIndex: data.partitionId });
     const isOver = isReassigning(before) && !isReassigning(after);
     // A cancelled reassignment may leave the ISR empty; then the first replica is elected if unclean election is enabled.
     const isCancelled = isOver && before.adding.some((id) => !after.replicas.includes(id));
@@ -192,32 +189,13 @@ export class PartitionChanges implements Invariant {
     this.#partitions.set(key, after);
   }
 
-  /** Enabled for the topic or the cluster, or requested. */
-  #allowsUnclean(topicId: string, partitionIndex: number, at: number): boolean {
-    const topic = this.#names.get(topicId) ?? "";
-    if (this.#configOf(topic, UNCLEAN, at) === "true") return true;
-    for (const { partitions } of this.#uncleanElections.values()) {
-      const isMeant =
-        partitions === null ||
-        partitions.some((one) => one.topic === topic && one.partitionIndex === partitionIndex);
-      if (isMeant) return true;
-    }
-    return false;
-  }
-
-  /** The value before this offset, which the decision was based on. */
-  #configOf(topic: string, name: string, at: number): string | null {
-    const ofTopic = this.#settings.valueBefore(configKey(TOPIC, topic, name), at);
-    return ofTopic ?? this.#settings.valueBefore(configKey(BROKER, "", name), at);
-  }
-
   /** The ELR has former ISR members only, and is empty while the ISR has min.insync.replicas. */
   #checkElr(key: string, at: number, before: Partition, after: Partition): void {
     for (const id of after.elr) {
       if (before.elr.includes(id) || before.isr.includes(id)) continue;
       this.#fail(key, at, `has ${id} in the ELR, which was in neither ISR nor ELR`);
     }
-    const minIsr = Number(this.#configOf(this.#nameOf(key), MIN_ISR, at) ?? "1");
+    const minIsr = Number(this.#consent.configOf(topicIdOf(key), MIN_ISR, at) ?? "1");
     if (after.elr.length > 0 && after.isr.length >= minIsr)
       this.#fail(
         key,
@@ -238,8 +216,8 @@ export class PartitionChanges implements Invariant {
   /** A change of min.insync.replicas clears the ELR. */
   #checkElrIsCleared(changedKey: string, at: number): void {
     if (!changedKey.startsWith("config ") || !changedKey.endsWith(` ${MIN_ISR}`)) return;
-    if (this.#settings.valueBefore(ELR, at) === null || this.#settings.current(ELR) === null)
-      return;
+    const { settings } = this.#consent;
+    if (settings.valueBefore(ELR, at) === null || settings.current(ELR) === null) return;
     for (const [key, { elr }] of this.#partitions) {
       const concerns = [
         configKey(BROKER, "", MIN_ISR),
@@ -251,7 +229,7 @@ export class PartitionChanges implements Invariant {
   }
 
   #nameOf(key: string): string {
-    return this.#names.get(key.slice(0, key.lastIndexOf("-"))) ?? "";
+    return this.#consent.nameOf(topicIdOf(key));
   }
 
   /** A new leader comes from the ISR or the ELR, or is the last known leader. */
@@ -288,6 +266,10 @@ export class PartitionChanges implements Invariant {
   #fail(key: string, at: number, fact: string): never {
     throw new InvariantBroken(this.name, `partition ${key} ${fact} at offset ${at}`);
   }
+}
+
+function topicIdOf(key: string): string {
+  return key.slice(0, key.lastIndexOf("-"));
 }
 
 function isReassigning({ adding, removing }: Partition): boolean {

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from "vitest";
 import type { FinalLeader, FinalPartition } from "../../world/observation.ts";
-import { broken, finalWorld, TOPIC_A } from "../histories.ts";
+import { broken, committed, finalWorld, record, TOPIC_A, TOPIC_B } from "../histories.ts";
 import { PartitionsHaveLeaders } from "./partitions-have-leaders.ts";
 
 const LED: FinalPartition = {
@@ -68,6 +68,34 @@ describe("reported partitions", () => {
     expect(broken(() => end({ leader: 2 }, BALANCING))).toEqual([
       "partitions-have-leaders",
       `partition ${TOPIC_A}-0 is led by 2, and 1 is in sync`,
+    ]);
+  });
+});
+
+describe("an offline partition whose in-sync replica has changed its disk", () => {
+  function endWith(registeredIds: readonly number[]): void {
+    const invariant = new PartitionsHaveLeaders();
+    const register = (brokerId: number, disk: string) =>
+      record("registerBroker", { brokerId, logDirs: [disk] });
+    const partition = record("partition", {
+      topicId: TOPIC_A,
+      partitionId: 0,
+      replicas: [1, 2, 3],
+      isr: [1],
+    });
+    const registrations = registeredIds.map((id) => register(id, TOPIC_A));
+    invariant.onCommitted(committed([...registrations, partition, register(1, TOPIC_B)]));
+    invariant.onEnd(
+      finalWorld({ partitions: [{ ...LED, leader: -1, isr: [1] }], leader: BALANCING }),
+    );
+  }
+
+  test("is accepted while another replica is on a registered broker", () => endWith([1, 2]));
+
+  test("is reported if it waits only for unregistered brokers", () => {
+    expect(broken(() => endWith([1]))).toEqual([
+      "partitions-have-leaders",
+      `partition ${TOPIC_A}-0 has no leader, and 1 could be`,
     ]);
   });
 });

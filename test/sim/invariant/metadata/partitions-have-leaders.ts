@@ -1,8 +1,10 @@
 /**
  * At the end every partition that can have a leader has one: the preferred leader if it is in the ISR and leaders are
- * balanced (KIP-460, KIP-966), unless the replica that could lead has lost its disk.
+ * balanced (KIP-460, KIP-966), unless the broker that could lead has changed a disk, and another registered broker has a replica.
  */
 
+import { partitionKey } from "../../messages/broker-disks.ts";
+import { LoggedPartitions } from "../../world/logged-partitions.ts";
 import {
   type CommittedEntry,
   type FinalPartition,
@@ -10,7 +12,6 @@ import {
   type Invariant,
   InvariantBroken,
 } from "../../world/observation.ts";
-import { ReplicaDisks } from "../../world/replica-disks.ts";
 
 const NONE = -1;
 /** Time to commit a batch. */
@@ -18,10 +19,10 @@ const MARGIN_MS = 500;
 
 export class PartitionsHaveLeaders implements Invariant {
   readonly name = "partitions-have-leaders";
-  readonly #disks = new ReplicaDisks();
+  readonly #log = new LoggedPartitions();
 
-  onCommitted(entry: CommittedEntry): void {
-    this.#disks.apply(entry);
+  onCommitted({ records }: CommittedEntry): void {
+    for (const record of records) this.#log.apply(record);
   }
 
   onEnd({ partitions, leader }: FinalWorld): void {
@@ -38,16 +39,18 @@ export class PartitionsHaveLeaders implements Invariant {
     for (const partition of partitions) {
       const { leader: leaderId, isr, able, replicas } = partition;
       const [preferred = NONE] = replicas;
+      if (leaderId === NONE) continue;
       if (leaderId === preferred || !isr.includes(preferred) || !able.includes(preferred)) continue;
       this.#fail(partition, `is led by ${leaderId}, and ${preferred} is in sync`);
     }
   }
 
-  #candidates({ topicId, partitionIndex, isr, elr }: FinalPartition): readonly number[] {
-    const eligible = isr.length > 0 ? isr : elr;
-    const standing = this.#disks.standing(topicId, partitionIndex);
-    if (standing === null || standing.survivors.length === 0) return eligible;
-    return eligible.filter((id) => !standing.emptied.includes(id));
+  #candidates({ topicId, partitionIndex, replicas, isr, elr }: FinalPartition): readonly number[] {
+    const { partitions, registeredIds } = this.#log;
+    const doubted = partitions.get(partitionKey(topicId, partitionIndex))?.doubted ?? [];
+    const mayWait = (id: number) =>
+      doubted.includes(id) && replicas.some((other) => other !== id && registeredIds.has(other));
+    return (isr.length > 0 ? isr : elr).filter((id) => !mayWait(id));
   }
 
   #fail({ topicId, partitionIndex }: FinalPartition, fact: string): never {

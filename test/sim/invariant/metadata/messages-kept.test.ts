@@ -1,0 +1,142 @@
+/** An acknowledged message must stay while a disk has it. */
+
+import { beforeEach, describe, expect, test } from "vitest";
+import { Prng } from "../../../../src/base/prng.ts";
+import type { NewRecord } from "../../../../src/protocol/metadata-record.ts";
+import { BrokerDisks, UNKNOWN_DIRS } from "../../messages/broker-disks.ts";
+import { broken, committed, record, TOPIC_A } from "../histories.ts";
+import { MessagesKept } from "./messages-kept.ts";
+
+const KEY = `${TOPIC_A}-0`;
+const AT = { topicId: TOPIC_A, partitionId: 0 };
+
+let invariant: MessagesKept;
+let disks: Map<number, BrokerDisks>;
+let counted: string[];
+let offset: number;
+
+const directoryOf = (id: number) => disks.get(id)!.directories[0]!;
+const logOf = (id: number) => disks.get(id)!.open(KEY, directoryOf(id));
+const commit = (one: NewRecord) =>
+  invariant.onCommitted(committed([one], { baseOffset: offset++ }));
+const change = (data: object) => commit(record("partitionChange", { ...AT, ...data }));
+const register = (brokerId: number) =>
+  commit(record("registerBroker", { brokerId, logDirs: disks.get(brokerId)!.directories }));
+const report = () => change({ directories: [1, 2].map(directoryOf) });
+
+function wipe(id: number): void {
+  invariant.onBrokerDisksLeaving(id);
+  disks.get(id)!.replace();
+  register(id);
+}
+
+const lost = (message: number, fact: string) => [
+  "messages-kept",
+  `message ${message} of partition ${KEY} was acknowledged in leader epoch 0, but ${fact}`,
+];
+
+/** Broker 1 has acknowledged two messages as the only member of the ISR, and has stopped. Broker 2 has the first one. */
+beforeEach(() => {
+  invariant = new MessagesKept();
+  disks = new Map([1, 2].map((id) => [id, new BrokerDisks(Prng.fromNumber(id))]));
+  counted = [];
+  offset = 0;
+  invariant.onMessageStorage({ disks, count: (situation) => counted.push(situation) });
+  for (const id of [1, 2]) register(id);
+  commit(record("topic", { name: "orders", topicId: TOPIC_A }));
+  commit(record("partition", { ...AT, replicas: [1, 2], isr: [1], leader: 1 }));
+  report();
+  logOf(1).append(0);
+  logOf(1).append(0);
+  logOf(2).copyFrom(logOf(1), 1);
+  invariant.onMessagesAcknowledged(KEY, logOf(1).messages);
+  change({ leader: -1 });
+});
+
+describe("reported losses", () => {
+  test("a stale follower leads in place of a replica that was moved intact", () => {
+    disks.get(1)!.moveToNewDirectory();
+    register(1);
+    report();
+    expect(broken(() => change({ leader: 2, isr: [2] }))).toEqual(
+      lost(1, "broker 1 has it, and leader 2 does not"),
+    );
+  });
+
+  test("a wiped replica leads while a registered broker has kept its disk", () => {
+    wipe(1);
+    report();
+    expect(broken(() => change({ leader: 1 }))).toEqual(
+      lost(0, "broker 2 has it, and leader 1 does not"),
+    );
+  });
+
+  test("a reassignment to a wiped replica removes the last copy", () => {
+    wipe(1);
+    report();
+    const complete = () => change({ replicas: [1], directories: [directoryOf(1)], leader: -1 });
+    expect(broken(complete)).toEqual(lost(0, "its last replica 2 is removed"));
+  });
+
+  test("an accepted election does not cover the messages that its leader had", () => {
+    invariant.onUncleanElectionRequested({ id: 1, partitions: null });
+    change({ leader: 2, isr: [2] });
+    invariant.onUncleanElectionDone(1);
+    expect(broken(() => invariant.onMessagesTruncated(KEY, 2, logOf(2).messages))).toEqual(
+      lost(0, "broker 2 truncates it"),
+    );
+  });
+});
+
+describe("allowed losses", () => {
+  test("a message that was never acknowledged may be truncated", () => {
+    logOf(2).append(0);
+    invariant.onMessagesTruncated(KEY, 2, logOf(2).messages.slice(1));
+    expect(counted).toEqual([]);
+  });
+
+  const unclean = {
+    resourceType: 2,
+    resourceName: "orders",
+    name: "unclean.leader.election.enable",
+    value: "true",
+  };
+  test.each([
+    ["an operator", () => invariant.onUncleanElectionRequested({ id: 1, partitions: null })],
+    ["the config of the topic", () => commit(record("config", unclean))],
+  ])("%s can accept the election of a stale follower", (_, accept) => {
+    accept();
+    change({ leader: 2, isr: [2] });
+    expect(counted).toEqual(["messages lost: accepted"]);
+  });
+
+  test.each([
+    ["unreported-directory", () => change({ directories: [UNKNOWN_DIRS[1], directoryOf(2)] })],
+    ["unregistered-survivor", () => commit(record("unregisterBroker", { brokerId: 2 }))],
+    [
+      "all-disks-changed",
+      () => {
+        disks.get(2)!.moveToNewDirectory();
+        register(2);
+      },
+    ],
+  ])("a wiped replica may lead with the exception %s", (exception, prepare) => {
+    prepare();
+    wipe(1);
+    report();
+    change({ leader: 1 });
+    expect(counted).toEqual([`messages lost: ${exception}`]);
+  });
+
+  test.each([
+    ["removal-before-report", () => {}],
+    ["cancelled-copy", () => change({ addingReplicas: [2], directories: [1, 2].map(directoryOf) })],
+  ])("the last copy may be removed with the exception %s", (exception, prepare) => {
+    const oldDirectory = directoryOf(1);
+    wipe(1);
+    prepare();
+    const directory = exception === "cancelled-copy" ? directoryOf(1) : oldDirectory;
+    change({ replicas: [1], directories: [directory], addingReplicas: [], leader: -1 });
+    expect(counted).toEqual([`messages lost: ${exception}`]);
+  });
+});

@@ -1,0 +1,214 @@
+/**
+ * An acknowledged message stays while a disk has it: every new leader has it, no follower truncates it, and no reassignment
+ * removes its last copy. An operator or the config of the topic can accept its loss. `loss-exceptions.ts` lists the other losses.
+ *
+ * The check compares the contents of the simulated disks. It does not say which replica should lead.
+ */
+
+import { type BrokerDisks, UNKNOWN_DIRS } from "../../messages/broker-disks.ts";
+import type { LossException } from "../../messages/loss-exceptions.ts";
+import type { Message } from "../../messages/replica-log.ts";
+import {
+  directoryOf,
+  type LoggedChange,
+  type LoggedPartition,
+  LoggedPartitions,
+} from "../../world/logged-partitions.ts";
+import {
+  type CommittedEntry,
+  type Invariant,
+  InvariantBroken,
+  type MessageStorage,
+  type UncleanElection,
+} from "../../world/observation.ts";
+import { UncleanConsent } from "../../world/unclean-consent.ts";
+
+/** A replica has taken over a partition in a way that may lose the messages it lacks. */
+interface AllowedLoss {
+  readonly reason: LossException | "accepted";
+  /** A replaced leader can still acknowledge messages, so the loss includes all of this epoch and the earlier ones. */
+  readonly lastLeaderEpoch: number;
+  readonly kept: ReadonlySet<Message>;
+}
+
+export class MessagesKept implements Invariant {
+  readonly name = "messages-kept";
+  readonly #log = new LoggedPartitions();
+  readonly #consent = new UncleanConsent();
+  readonly #acknowledged = new Map<string, Set<Message>>();
+  readonly #allowed = new Map<string, AllowedLoss[]>();
+  /** The replicas, as "key broker", that have lost data in a way that the metadata cannot show. */
+  readonly #unreported = new Set<string>();
+  #storage: MessageStorage = { disks: new Map(), count: () => {} };
+
+  onMessageStorage(storage: MessageStorage): void {
+    this.#storage = storage;
+  }
+
+  onUncleanElectionRequested(election: UncleanElection): void {
+    this.#consent.onRequested(election);
+  }
+
+  onUncleanElectionDone(id: number): void {
+    this.#consent.onDone(id);
+  }
+
+  onMessagesAcknowledged(key: string, messages: readonly Message[]): void {
+    const known = this.#acknowledged.get(key) ?? new Set();
+    for (const message of messages) known.add(message);
+    this.#acknowledged.set(key, known);
+  }
+
+  onBrokerDisksLeaving(brokerId: number): void {
+    for (const [key, { directory }] of this.#disksOf(brokerId).logs) {
+      const partition = this.#log.partitions.get(key);
+      if (partition === undefined || directoryOf(partition, brokerId) === directory) continue;
+      this.#unreported.add(`${key} ${brokerId}`);
+      if (partition.leader === brokerId)
+        this.#allow(key, "unreported-directory", partition.leaderEpoch, []);
+    }
+  }
+
+  onCommitted(entry: CommittedEntry): void {
+    this.#consent.apply(entry);
+    for (const record of entry.records) {
+      const change = this.#log.apply(record);
+      if (change === null) continue;
+      this.#checkJoins(change);
+      const removed = change.before.replicas.filter((id) => !change.after.replicas.includes(id));
+      if (removed.length === 0 && !this.#hasNewLeaderLog(change)) continue;
+      const reason = this.#reasonForLoss(change, removed, entry.baseOffset);
+      if (reason !== null) this.#allowChange(change, reason);
+      this.#checkRemoval(change, removed);
+      this.#checkLeader(change);
+    }
+  }
+
+  onMessagesTruncated(key: string, brokerId: number, messages: readonly Message[]): void {
+    if (!this.#log.partitions.has(key)) return;
+    for (const message of messages)
+      this.#checkLoss(key, message, `broker ${brokerId} truncates it`);
+  }
+
+  /** True for an election, and for a leader that reports a new disk and stays. */
+  #hasNewLeaderLog({ before, after }: LoggedChange): boolean {
+    const { leader } = after;
+    if (leader < 0 || leader !== before.leader) return leader >= 0;
+    const isReported = directoryOf(after, leader) !== directoryOf(before, leader);
+    return isReported && this.#hasLostAssignedDisk(before, leader);
+  }
+
+  /** Consumers cannot read what the leader lacks. A leader without its assigned disk does not serve the partition yet. */
+  #checkLeader({ key, after }: LoggedChange): void {
+    const { leader } = after;
+    if (leader < 0 || this.#hasLostAssignedDisk(after, leader)) return;
+    const ofLeader = new Set(this.#messagesOf(leader, key));
+    for (const message of this.#acknowledged.get(key) ?? []) {
+      const holder = ofLeader.has(message) ? undefined : this.#holderOf(key, message);
+      if (holder !== undefined)
+        this.#checkLoss(key, message, `broker ${holder} has it, and leader ${leader} does not`);
+    }
+  }
+
+  /** A broker deletes a replica that is removed, so a remaining one must have its messages. */
+  #checkRemoval({ key, after }: LoggedChange, removed: readonly number[]): void {
+    for (const removedId of removed) {
+      const remaining = new Set(after.replicas.flatMap((id) => this.#messagesOf(id, key)));
+      for (const message of this.#messagesOf(removedId, key))
+        if (!remaining.has(message))
+          this.#checkLoss(key, message, `its last replica ${removedId} is removed`);
+    }
+  }
+
+  /** Why this change may lose messages; null if it must keep all. */
+  #reasonForLoss(
+    { key, before, after }: LoggedChange,
+    removed: readonly number[],
+    offset: number,
+  ): AllowedLoss["reason"] | null {
+    if (this.#consent.isEnabled(after.topicId, offset)) return "accepted";
+    if (before.leader < 0 && this.#consent.isRequested(after)) return "accepted";
+    const heirs = after.leader >= 0 ? [after.leader] : after.isr;
+    if (heirs.some((id) => this.#unreported.has(`${key} ${id}`))) return "unreported-directory";
+    const isCancelled = removed.some((id) => before.adding.includes(id));
+    if (isCancelled && heirs.every((id) => after.doubted.includes(id))) return "cancelled-copy";
+    const isLossHidden = (id: number) =>
+      this.#hasLostAssignedDisk(after, id) || this.#unreported.has(`${key} ${id}`);
+    if (removed.length > 0 && after.isr.every(isLossHidden)) return "removal-before-report";
+    if (!after.doubted.includes(after.leader)) return null;
+    const undoubted = before.replicas.filter((id) => !before.doubted.includes(id));
+    if (undoubted.length === 0) return "all-disks-changed";
+    return undoubted.some((id) => this.#log.registeredIds.has(id)) ? null : "unregistered-survivor";
+  }
+
+  /** A report of the leader can be older than the loss of a disk, if the follower keeps its broker epoch. */
+  #checkJoins({ key, before, after }: LoggedChange): void {
+    for (const id of after.isr) {
+      if (before.leader < 0 || before.isr.includes(id)) continue;
+      const own = new Set(this.#messagesOf(id, key));
+      const isLacking = (message: Message) =>
+        !own.has(message) && this.#allowanceOf(key, message) === undefined;
+      const isComplete = ![...(this.#acknowledged.get(key) ?? [])].some(isLacking);
+      if (isComplete) this.#unreported.delete(`${key} ${id}`);
+      else if (before.doubted.includes(id) && this.#hasLostAssignedDisk(after, id))
+        this.#unreported.add(`${key} ${id}`);
+    }
+  }
+
+  #hasLostAssignedDisk(partition: LoggedPartition, brokerId: number): boolean {
+    const assigned = directoryOf(partition, brokerId);
+    return (
+      !UNKNOWN_DIRS.includes(assigned) && !this.#disksOf(brokerId).directories.includes(assigned)
+    );
+  }
+
+  #allowChange({ key, before, after }: LoggedChange, reason: AllowedLoss["reason"]): void {
+    const heir = after.leader >= 0 ? after.leader : (after.isr[0] ?? after.leader);
+    // Without a new epoch, the leader has changed its disk within the current one.
+    const isNewEpoch = after.leaderEpoch > before.leaderEpoch;
+    this.#allow(key, reason, after.leaderEpoch - Number(isNewEpoch), this.#messagesOf(heir, key));
+  }
+
+  #allow(
+    key: string,
+    reason: AllowedLoss["reason"],
+    lastLeaderEpoch: number,
+    kept: readonly Message[],
+  ): void {
+    const allowed = this.#allowed.get(key) ?? [];
+    allowed.push({ reason, lastLeaderEpoch, kept: new Set(kept) });
+    this.#allowed.set(key, allowed);
+  }
+
+  #allowanceOf(key: string, message: Message): AllowedLoss | undefined {
+    return this.#allowed
+      .get(key)
+      ?.find(
+        ({ lastLeaderEpoch, kept }) => message.leaderEpoch <= lastLeaderEpoch && !kept.has(message),
+      );
+  }
+
+  #checkLoss(key: string, message: Message, fact: string): void {
+    if (this.#acknowledged.get(key)?.has(message) !== true) return;
+    const reason = this.#allowanceOf(key, message)?.reason;
+    if (reason === undefined) {
+      const subject = `message ${message.offset} of partition ${key} was acknowledged in leader epoch ${message.leaderEpoch}`;
+      throw new InvariantBroken(this.name, `${subject}, but ${fact}`);
+    }
+    this.#storage.count(`messages lost: ${reason}`);
+  }
+
+  #holderOf(key: string, message: Message): number | undefined {
+    for (const [brokerId, disks] of this.#storage.disks)
+      if (disks.copiesOf(key).some(({ messages }) => messages.includes(message))) return brokerId;
+    return undefined;
+  }
+
+  #messagesOf(brokerId: number, key: string): readonly Message[] {
+    return this.#storage.disks.get(brokerId)?.logs.get(key)?.messages ?? [];
+  }
+
+  #disksOf(brokerId: number): BrokerDisks {
+    return this.#storage.disks.get(brokerId)!;
+  }
+}

@@ -1,0 +1,111 @@
+/** Follows the committed records for the invariants that need the partitions, and which brokers have changed their disks. */
+
+import { partitionKey } from "../messages/broker-disks.ts";
+import type { CommittedEntry } from "./observation.ts";
+
+type LoggedRecord = CommittedEntry["records"][number];
+type DataOf<N extends LoggedRecord["type"]> = Extract<LoggedRecord, { type: N }>["data"];
+
+export interface LoggedPartition {
+  readonly topicId: string;
+  readonly partitionIndex: number;
+  readonly replicas: readonly number[];
+  readonly directories: readonly string[];
+  readonly isr: readonly number[];
+  readonly adding: readonly number[];
+  readonly leader: number;
+  readonly leaderEpoch: number;
+  /** The replicas whose brokers have lost or retired any directory since the replica last joined the ISR. */
+  readonly doubted: readonly number[];
+}
+
+export interface LoggedChange {
+  readonly key: string;
+  readonly before: LoggedPartition;
+  readonly after: LoggedPartition;
+}
+
+const NO_CHANGE = -2;
+
+export class LoggedPartitions {
+  /** By `partitionKey`. */
+  readonly partitions = new Map<string, LoggedPartition>();
+  readonly registeredIds = new Set<number>();
+  /** By broker: the online directories of its last registration. */
+  readonly #directories = new Map<number, readonly string[]>();
+  readonly #failed = new Set<string>();
+
+  /** Returns the change of a partition, if the record is one. */
+  apply({ type, data }: LoggedRecord): LoggedChange | null {
+    if (type === "partitionChange") return this.#change(data);
+    if (type === "partition") this.#create(data);
+    else if (type === "removeTopic") this.#remove(data.topicId);
+    else if (type === "unregisterBroker") this.registeredIds.delete(data.brokerId);
+    else if (type === "registerBroker") {
+      this.registeredIds.add(data.brokerId);
+      this.#setDirectories(data.brokerId, data.logDirs);
+      for (const directory of data.logDirs) this.#failed.delete(directory);
+    } else if (type === "brokerRegistrationChange" && data.logDirs.length > 0) {
+      for (const directory of this.#setDirectories(data.brokerId, data.logDirs))
+        this.#failed.add(directory);
+    }
+    return null;
+  }
+
+  /** Returns the directories that the broker no longer has. */
+  #setDirectories(brokerId: number, directories: readonly string[]): string[] {
+    const gone = (this.#directories.get(brokerId) ?? []).filter(
+      (one) => !directories.includes(one),
+    );
+    this.#directories.set(brokerId, directories);
+    if (gone.length === 0) return gone;
+    for (const [key, partition] of this.partitions) {
+      if (!partition.replicas.includes(brokerId) || partition.doubted.includes(brokerId)) continue;
+      this.partitions.set(key, { ...partition, doubted: [...partition.doubted, brokerId] });
+    }
+    return gone;
+  }
+
+  #create(data: DataOf<"partition">): void {
+    const { topicId, partitionId: partitionIndex, replicas, directories, isr, leader } = data;
+    const partition = { topicId, partitionIndex, replicas, directories, isr, leader };
+    const key = partitionKey(topicId, partitionIndex);
+    this.partitions.set(key, { ...partition, adding: [], leaderEpoch: 0, doubted: [] });
+  }
+
+  #change(data: DataOf<"partitionChange">): LoggedChange | null {
+    const key = partitionKey(data.topicId, data.partitionId);
+    const before = this.partitions.get(key);
+    if (before === undefined) return null;
+    const replicas = data.replicas ?? before.replicas;
+    const isr = data.isr ?? before.isr;
+    // An election proves nothing about the data, but the report of a leader does.
+    const isCleared = (id: number) =>
+      before.leader >= 0 &&
+      isr.includes(id) &&
+      !before.isr.includes(id) &&
+      !this.#failed.has(directoryOf(before, id));
+    const after = {
+      ...before,
+      replicas,
+      isr,
+      directories: data.directories ?? before.directories,
+      adding: data.addingReplicas ?? before.adding,
+      leader: data.leader === NO_CHANGE ? before.leader : data.leader,
+      leaderEpoch: before.leaderEpoch + (data.leader === NO_CHANGE ? 0 : 1),
+      doubted: before.doubted.filter((id) => replicas.includes(id) && !isCleared(id)),
+    };
+    this.partitions.set(key, after);
+    return { key, before, after };
+  }
+
+  #remove(topicId: string): void {
+    for (const [key, partition] of this.partitions)
+      if (partition.topicId === topicId) this.partitions.delete(key);
+  }
+}
+
+/** The directory of a replica in the metadata. */
+export function directoryOf({ replicas, directories }: LoggedPartition, brokerId: number): string {
+  return directories[replicas.indexOf(brokerId)] ?? "";
+}
