@@ -39,15 +39,19 @@ export class BrokerMaintainer {
     });
   }
 
-  /** Checks the brokers that are still reserved, and releases all. */
+  /** Reserves one more broker, checks all that are reserved, and releases them. */
   finish(): void {
     const world = this.#world;
     if (world.plan.hasMaintenance !== true) return;
     const stateOf = (id: number) => this.#maintenanceOf(id)?.state;
     const ids = world.brokers.map(({ id }) => id);
+    const reservation = { brokerId: pick(this.#prng, ids), holder: pick(this.#prng, HOLDERS) };
+    this.#send({ what: "enable", ...reservation, allowsUnavoidable: true, isForced: true });
     runUntil(world, WITHIN_MS, () => this.#openCalls === 0, RULE);
+    // The brokers may lack the last change.
+    const { committedEndOffset } = world;
+    runUntil(world, WITHIN_MS, () => newestView(world).offset + 1 >= committedEndOffset, RULE);
     runUntil(world, WITHIN_MS, () => ids.every((id) => stateOf(id) !== "draining"), RULE);
-    runUntil(world, WITHIN_MS, () => this.#avoidableLeadership() === null, null);
     const avoidable = this.#avoidableLeadership();
     if (avoidable !== null) world.stop(RULE, avoidable);
     for (const brokerId of ids) this.#release(brokerId);

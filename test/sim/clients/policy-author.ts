@@ -9,6 +9,8 @@ import { TOPIC_NAMES } from "./client.ts";
 
 const CLIENT_ID = 7500;
 const PAUSE_MS = 150;
+/** A total must also stay right while its policy lasts through many changes of topics. */
+const LONG_PAUSE_MS = 1500;
 const FIRST_CHANGE_MS = 1000;
 /** No policy may prevent the topic of `disk-operator.ts`. */
 const FIRST_CHANGE_WITH_DISKS_MS = 3000;
@@ -34,9 +36,11 @@ export class PolicyAuthor {
 
   #next(delayMs: number): void {
     this.#world.lulls.after(delayMs, () => {
-      if (this.#world.isHealed) this.#deleteRemaining();
+      const { isHealed } = this.#world;
+      if (isHealed) this.#deleteRemaining();
       else this.#send(this.#drawChange());
-      if (this.#remaining.length > 0) this.#next(this.#prng.below(2 * PAUSE_MS));
+      const pauseMs = !isHealed && this.#prng.below(6) === 0 ? LONG_PAUSE_MS : PAUSE_MS;
+      if (this.#remaining.length > 0) this.#next(this.#prng.below(2 * pauseMs));
     });
   }
 
@@ -68,8 +72,8 @@ export class PolicyAuthor {
     const atMost = (name: string, max: number) => bound(name, null, String(max));
     const bounds = [
       atMost("partitions", 2 + prng.below(4)),
-      atMost("max_topics", 2 + prng.below(4)),
-      atMost("max_partitions", 6 + prng.below(12)),
+      atMost("max_topics", 2 + prng.below(2)),
+      atMost("max_partitions", 6 + prng.below(6)),
       bound("replication_factor", "2", null),
       bound("min.insync.replicas", "2", null),
     ];

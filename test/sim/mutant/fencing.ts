@@ -6,7 +6,13 @@ import type { Mutant } from "./mutant.ts";
 
 /** The plan without faults, and with one episode of `fencing-phase.ts`. */
 function inEpisode(fencingEpisode: string): (plan: Plan) => Plan {
-  return (plan) => ({ ...withFencingRules(plan), faults: [], fencingEpisode });
+  return (plan) => ({
+    ...withFencingRules(plan),
+    faults: [],
+    faultyEvents: 3000,
+    totalEvents: 0,
+    fencingEpisode,
+  });
 }
 
 export const FENCING_MUTANTS: readonly Mutant[] = [
