@@ -15,9 +15,9 @@ import {
   type PartitionPosition,
   type PartitionState,
 } from "../model/metadata-view.ts";
-import { isActive } from "../partitions/leader-election.ts";
+import { isActive, maintenanceIds } from "../partitions/leader-election.ts";
 import { partitionChange } from "../partitions/partition-change.ts";
-import { partitionStep } from "../partitions/partition-steps.ts";
+import { type PartitionStep, partitionStep } from "../partitions/partition-steps.ts";
 import { TopicRuleCache } from "../partitions/topic-rules.ts";
 import type { ReadonlyBrokerSessions } from "./broker-sessions.ts";
 import { balanceLeaders } from "./decide-leader-balance.ts";
@@ -29,6 +29,8 @@ interface Pass {
   readonly broker: BrokerState;
   /** Null after the last partition. */
   from: PartitionPosition | null;
+  /** Like `from`, for the second pass of a returning broker. */
+  reliefFrom: PartitionPosition | null;
   /** The offset that heartbeats have to report before the state can end; null until it is known. */
   awaitedOffset: number | null;
 }
@@ -78,7 +80,8 @@ export class MaintenanceProgress {
       pass?.broker.epoch === broker.epoch &&
       pass.broker.fenced === broker.fenced &&
       pass.broker.maintenance?.state === broker.maintenance?.state;
-    return isCurrent ? pass : { broker, from: FIRST_PARTITION, awaitedOffset: null };
+    if (isCurrent) return pass;
+    return { broker, from: FIRST_PARTITION, reliefFrom: FIRST_PARTITION, awaitedOffset: null };
   }
 
   #continue(state: keyof typeof NEXT_STATES, view: MetadataView, pass: Pass): Step {
@@ -96,19 +99,29 @@ export class MaintenanceProgress {
   #drain(view: MetadataView, pass: Pass): Step {
     if (pass.from === null) return this.#awaitHeartbeats(view, pass, view.brokers());
     const { brokerId } = pass.broker;
+    const { records, next } = this.#replaceLeaders(view, brokerId, pass.from, [brokerId]);
+    pass.from = next;
+    return records;
+  }
+
+  /** Elects again in those partitions of a broker that one of `leaderIds` leads. */
+  #replaceLeaders(
+    view: MetadataView,
+    brokerId: number,
+    from: PartitionPosition,
+    leaderIds: readonly number[],
+  ): PartitionStep {
     const rules = new TopicRuleCache(view);
-    const partitions = view.partitionsOfBroker(brokerId, pass.from);
-    const { records, next } = partitionStep(partitions, { budget: this.#budget }, (at) => {
+    const partitions = view.partitionsOfBroker(brokerId, from);
+    return partitionStep(partitions, { budget: this.#budget }, (at) => {
       const { topicId, partitionIndex, partition } = at;
-      if (partition.leader !== brokerId) return null;
+      if (!leaderIds.includes(partition.leader)) return null;
       return partitionChange(
         partition,
         { topicId, partitionIndex },
         rules.changeRules(topicId, partition),
       );
     });
-    pass.from = next;
-    return records;
   }
 
   #awaitIsrs(view: MetadataView, pass: Pass): Step {
@@ -128,8 +141,8 @@ export class MaintenanceProgress {
   }
 
   #returnLeaderships(view: MetadataView, pass: Pass): Step {
-    if (pass.from === null) return "complete";
     const { brokerId } = pass.broker;
+    if (pass.from === null) return this.#relieveOthers(view, pass);
     const cursor = { group: brokerId, from: pass.from };
     const { records, next } = balanceLeaders(view, {
       cursor,
@@ -137,6 +150,16 @@ export class MaintenanceProgress {
       brokerIds: [brokerId],
     });
     pass.from = next?.from ?? null;
+    return records;
+  }
+
+  /** Other brokers in maintenance have kept the partitions that only the returning broker could take. */
+  #relieveOthers(view: MetadataView, pass: Pass): Step {
+    const { broker, reliefFrom } = pass;
+    const otherIds = maintenanceIds(view);
+    if (reliefFrom === null || otherIds.length === 0) return "complete";
+    const { records, next } = this.#replaceLeaders(view, broker.brokerId, reliefFrom, otherIds);
+    pass.reliefFrom = next;
     return records;
   }
 

@@ -52,7 +52,8 @@ export class BrokerRequests {
     const { prng } = this.#broker;
     const drawn = prng.below(20);
     // The loss of a disk is noticed only if its replicas were reported, which a stock broker does within a second.
-    if (this.#world.plan.replacesDisks && !this.#world.isOver && prng.below(3) === 0) this.#assignDirs();
+    if (this.#world.plan.replacesDisks && !this.#world.isOver && prng.below(3) === 0)
+      this.#assignDirs();
     else if (drawn < 12 || this.#world.isOver) this.#alterPartitions();
     else if (drawn < 15) this.#allocateProducerIds();
     else if (drawn < 19) this.#assignDirs();

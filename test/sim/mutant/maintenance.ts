@@ -10,7 +10,11 @@ export const MAINTENANCE_MUTANTS: readonly Mutant[] = [
     detectedBy: "maintenance-ends",
     description: "a broker counts as drained although it keeps its leaderships",
     patches: [
-      { file, find: "if (partition.leader !== brokerId) return null;", replace: "return null;" },
+      {
+        file,
+        find: "if (!leaderIds.includes(partition.leader)) return null;",
+        replace: "return null;",
+      },
     ],
   },
   {
@@ -20,8 +24,8 @@ export const MAINTENANCE_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file,
-        find: 'if (pass.from === null) return "complete";',
-        replace: 'if (pass.from === null) return "waiting";',
+        find: "return this.#relieveOthers(view, pass);",
+        replace: 'return "waiting";',
       },
     ],
   },

@@ -11,7 +11,6 @@ import { MemoryVersionedStore } from "../../support/memory-versioned-store.ts";
 import { stateImage } from "../../support/state-image.ts";
 import { canLead } from "../clients/broker-views.ts";
 import { remainingDamage } from "../damage/remaining-damage.ts";
-import { UNKNOWN_DIRS } from "../messages/broker-disks.ts";
 import type { Disk } from "../storage/disk.ts";
 import { settingsOf } from "../storage/stored-settings.ts";
 import { wrongIndexes } from "./compare-indexes.ts";

@@ -71,6 +71,19 @@ test("a broker in maintenance leads only while no other replica is in sync", asy
   expect(await cluster.leaders()).toEqual([13, 12]);
 });
 
+test("a broker whose maintenance ends takes the leaderships that another broker in maintenance had to keep", async () => {
+  const cluster = await RestartCluster.start();
+  const { brokers } = cluster.client;
+  await cluster.createTopic("pair", 1, [11, 12]);
+  await brokers.enableMaintenance(12, { holder: "first", force: true });
+  await brokers.enableMaintenance(11, { holder: "second", force: true });
+  await cluster.run(2);
+  expect([await cluster.stateOf(11), await cluster.leaders("pair")]).toEqual(["drained", [11]]);
+  await brokers.disableMaintenance(12);
+  await cluster.run(2);
+  expect([await cluster.stateOf(12), await cluster.leaders("pair")]).toEqual([undefined, [12]]);
+});
+
 test("two brokers are not both reserved if a running reassignment is about to make a partition depend on them", async () => {
   const cluster = await RestartCluster.start();
   const { brokers, reassignments } = cluster.client;
