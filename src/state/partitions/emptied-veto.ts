@@ -68,7 +68,7 @@ export function vetoOf(before: PartitionState, change: PendingChange, brokerOf: 
   const couldLead = (id: number) => eligibleReplicas(before).includes(id) && isAcceptable(id);
   return {
     replicas: emptied,
-    substitutes: emptied.some(couldLead) ? ranked(before, survivors) : [],
+    substitutes: emptied.some(couldLead) ? ranked(after, survivors) : [],
   };
 }
 

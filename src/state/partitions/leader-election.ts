@@ -47,7 +47,9 @@ interface Elected {
 /** Kafka's election among the replicas that are not vetoed: an eligible one, else the last known leader, else any. */
 export function electLeader(election: Election): Elected {
   const { mode, replicas, isAcceptable, veto } = election;
-  const canLead = (id: number) => !veto.replicas.includes(id) && isAcceptable(id);
+  // The previous leader and the members of the ELR can be replicas that this change removes.
+  const canLead = (id: number) =>
+    replicas.includes(id) && !veto.replicas.includes(id) && isAcceptable(id);
   const eligible = eligibleLeader(election, canLead);
   if (eligible !== undefined) return { leader: eligible, unclean: false };
   const leader =

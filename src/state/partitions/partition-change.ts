@@ -56,9 +56,15 @@ export function partitionChange(
   rules: ChangeRules,
 ): PartitionChange | null {
   const change: Change = { partitionId: target.partitionIndex, topicId: target.topicId };
-  const veto = vetoFor(partition, target, rules);
-  const wanted = withTarget(partition, target, wantedIsr(partition, target, rules, veto));
-  const desired = completeReassignment(wanted);
+  const desiredWith = (veto: Veto) =>
+    completeReassignment(withTarget(partition, target, wantedIsr(partition, target, rules, veto)));
+  let veto = vetoFor(partition, target, rules);
+  let desired = desiredWith(veto);
+  if (veto !== NO_VETO && desired.replicas !== (target.replicas ?? partition.replicas)) {
+    // A reassignment is complete, and the survivors that it removes no longer count.
+    veto = vetoFor(partition, { ...target, replicas: desired.replicas }, rules);
+    desired = desiredWith(veto);
+  }
   const elr = targetElr(partition, desired.isr, target, rules);
   const elected = elect(partition, desired, elr, veto, rules, change);
   if (change.leader === undefined && !includesAll(desired.replicas, partition.replicas)) {

@@ -287,6 +287,31 @@ test.each([
   },
 );
 
+test("a cancellation does not leave a removed replica as the leader in place of an emptied one", () => {
+  const partition = partitionOn({ elr: true, replicas: [2, 3], isr: [2] });
+  partition.reassign([1, 2, 3, 4]);
+  // Under an Apache controller, an emptied replica stays in the ISR.
+  partition.register(2, [newDirOf(2)], false);
+  const directories = [dirOf(1), newDirOf(2), dirOf(3), dirOf(4)];
+  partition.state.apply(
+    record("partitionChange", { ...AT, isr: [1, 2], leader: 1, directories }, 2),
+  );
+  partition.reassign(null);
+  expect(partition.get()).toMatchObject({ replicas: [2, 3], leader: -1 });
+});
+
+test("a survivor that a completed reassignment removes does not keep an emptied replica from leading", () => {
+  const partition = partitionOn({ replicas: [1, 2, 3], isr: [2] });
+  partition.replaceDisk(1);
+  partition.start(1);
+  partition.stop(2);
+  // An unclean election of the new replica leaves its reassignment pending.
+  const pending = { ...AT, addingReplicas: [2], removingReplicas: [3] };
+  partition.state.apply(record("partitionChange", pending));
+  partition.electUncleanly();
+  expect(partition.get()).toMatchObject({ replicas: [1, 2], leader: 1 });
+});
+
 test("a snapshot keeps the history, and one without it, like Apache's, has the same digest", () => {
   const { stop, replaceDisk, state, get } = partitionOn();
   stop(2, 3, 1);
