@@ -1,6 +1,7 @@
 /** Intended differences, each with its reason and its row in the documentation. */
 
 import { type Difference, errorCodesOf } from "./compare.ts";
+import { partitionKey } from "./lost-disks.ts";
 import type { Json } from "./normalize.ts";
 import type { Outcome } from "./side.ts";
 
@@ -11,8 +12,8 @@ export interface Explained {
   readonly reason: string;
   /** A few thousand requests may not trigger it. */
   readonly isRare?: boolean;
-  /** The same cause may change the response or the records. */
-  readonly matches: (difference: Difference) => boolean;
+  /** The same cause may change the response or the records. `lostDisks` is the result of `LostDisks.observe`. */
+  readonly matches: (difference: Difference, lostDisks: ReadonlySet<string>) => boolean;
 }
 
 const UNKNOWN_SERVER_ERROR = -1;
@@ -70,6 +71,20 @@ export const EXPLAINED: readonly Explained[] = [
       "An Apache controller keeps it on its index: it resigns over the missing topic, and looks at a partition for no reason.",
     matches: ({ api, apache, ours }) =>
       SHUTDOWNS.has(api) && (apache.isResigned || hasMorePartitionChanges(apache, ours)),
+  },
+  {
+    name: "changes of partitions with an emptied replica",
+    isRare: true,
+    row: "the last replica in the ISR or ELR returns with a new disk",
+    reason: "An Apache controller ignores the loss of a disk.",
+    matches: ({ api, kind, apache, ours }, lostDisks) => {
+      const differing = [...recordsOnlyOf(apache, ours), ...recordsOnlyOf(ours, apache)];
+      return (
+        (kind === "records" || api === "electLeaders") &&
+        differing.length > 0 &&
+        differing.every((one) => one.type === "partitionChange" && lostDisks.has(partitionKey(one)))
+      );
+    },
   },
   {
     name: "assignments to directories that the broker has never registered",
@@ -131,11 +146,17 @@ export const EXPLAINED: readonly Explained[] = [
 
 /** True when Apache wrote the same records as Quorate, and changes of more partitions. */
 function hasMorePartitionChanges(apache: Outcome, ours: Outcome): boolean {
-  const own = new Set(ours.records.map((record) => JSON.stringify(record)));
-  const further = apache.records.filter((record) => !own.delete(JSON.stringify(record)));
+  const further = recordsOnlyOf(apache, ours);
   return (
-    own.size === 0 && further.length > 0 && further.every(({ type }) => type === "partitionChange")
+    recordsOnlyOf(ours, apache).length === 0 &&
+    further.length > 0 &&
+    further.every(({ type }) => type === "partitionChange")
   );
+}
+
+function recordsOnlyOf(side: Outcome, other: Outcome): Outcome["records"] {
+  const others = new Set(other.records.map((record) => JSON.stringify(record)));
+  return side.records.filter((record) => !others.delete(JSON.stringify(record)));
 }
 
 function withoutBigints(value: unknown): Json {
@@ -146,6 +167,9 @@ function withoutBigints(value: unknown): Json {
   ) as Json;
 }
 
-export function explanationOf(difference: Difference): Explained | null {
-  return EXPLAINED.find(({ matches }) => matches(difference)) ?? null;
+export function explanationOf(
+  difference: Difference,
+  lostDisks: ReadonlySet<string> = new Set(),
+): Explained | null {
+  return EXPLAINED.find(({ matches }) => matches(difference, lostDisks)) ?? null;
 }

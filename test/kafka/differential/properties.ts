@@ -22,8 +22,3 @@ export const APACHE_PROPERTIES: Readonly<Record<string, string>> = {
   "controller.quorum.append.linger.ms": "0",
   "metadata.max.idle.interval.ms": "0",
 };
-
-/** The random requests replace directories and ask for unclean elections, after which Quorate would elect other leaders. */
-export const QUORATE_PROPERTIES: Readonly<Record<string, string>> = {
-  "quorate.survivor.election.enable": "false",
-};

@@ -6,6 +6,7 @@ import { type Explained, explanationOf } from "./explained.ts";
 import { newRegistration, plainHeartbeat } from "./generate/brokers.ts";
 import { chooseStep, GENERATORS } from "./generate/choose.ts";
 import type { Context } from "./generate/context.ts";
+import { LostDisks } from "./lost-disks.ts";
 import { type BrokerState, ClusterModel } from "./model.ts";
 import type { NormalRecord } from "./normalize.ts";
 import { SESSION_TIMEOUT_MS } from "./properties.ts";
@@ -113,6 +114,7 @@ class Run {
   #sides: Sides | null = null;
   #model = new ClusterModel();
   #ourModel = new ClusterModel();
+  #lostDisks = new LostDisks();
   #versions: ReadonlyMap<ApiName, VersionRange> = new Map();
   #lastHeartbeatMs = 0;
   #done = 0;
@@ -180,6 +182,7 @@ class Run {
     this.#queue.length = 0;
     this.#model = new ClusterModel();
     this.#ourModel = new ClusterModel();
+    this.#lostDisks = new LostDisks();
     const { apache, ours } = this.#sides;
     const offered = await Promise.all([apache.offered(), ours.offered()]);
     const versions = new Map<ApiName, VersionRange>();
@@ -242,6 +245,7 @@ class Run {
     }
     const [theirs, own] = outcomes;
     const differences = compareOutcomes(step, theirs, own, this.#model);
+    const lostDisks = this.#lostDisks.observe(this.#model, theirs.records);
     for (const record of theirs.records) this.#model.apply(record);
     for (const record of own.records) this.#ourModel.apply(record);
     if (!theirs.isResigned) await awaitPublished(apache, this.#model, theirs.records);
@@ -258,7 +262,7 @@ class Run {
     const isLate = Date.now() - this.#lastHeartbeatMs > SESSION_TIMEOUT_MS;
     this.#isBroken ||= isLate;
     if (isLate) return;
-    for (const difference of differences) this.#judge(difference);
+    for (const difference of differences) this.#judge(difference, lostDisks);
     if (step.kind === "request") this.#queue.push(...step.followUps);
     if (step.kind === "silence") {
       for (const id of step.brokerIds) await this.#take(this.#restartBroker(id));
@@ -279,8 +283,8 @@ class Run {
     }
   }
 
-  #judge(difference: Difference): void {
-    const explained = explanationOf(difference);
+  #judge(difference: Difference, lostDisks: ReadonlySet<string>): void {
+    const explained = explanationOf(difference, lostDisks);
     this.#hasDiverged ||= difference.kind === "records";
     if (explained === null) this.#found.push({ index: this.#done, difference });
     else this.#explained.set(explained, (this.#explained.get(explained) ?? 0) + 1);

@@ -3,7 +3,7 @@
 import { createApacheQuorum } from "../../harness/kafka/apache-quorum.ts";
 import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import { Quorate } from "../../harness/quorate.ts";
-import { APACHE_PROPERTIES, COMMON_PROPERTIES, QUORATE_PROPERTIES } from "./properties.ts";
+import { APACHE_PROPERTIES, COMMON_PROPERTIES } from "./properties.ts";
 import { Side } from "./side.ts";
 
 const APACHE_RELEASE = "4.4.0";
@@ -75,7 +75,7 @@ async function startOurs({ release, features }: Level): Promise<Side> {
   const quorate = await Quorate.startInOneProcess({
     release,
     features,
-    properties: { ...COMMON_PROPERTIES, ...QUORATE_PROPERTIES },
+    properties: COMMON_PROPERTIES,
   });
   return new Side({
     name: "ours",

@@ -249,10 +249,25 @@ export function unregisterController(context: Context): Draft {
   return { body: { controllerId: context.random.pick([7, 8, 9, 99, -1, symbol("controller")]) } };
 }
 
+/** As a stock broker does after a restart, assigns every replica whose directory it lacks. Null if there is none. */
+function missingReplicas({ model }: Context, { id, epoch, logDirs }: BrokerState): Draft | null {
+  const topics = [...model.topics.values()].map((topic) => ({
+    topicId: topic.id,
+    partitions: [...topic.partitions].flatMap(([partitionIndex, { replicas, directories }]) => {
+      const directory = directories[replicas.indexOf(id)];
+      return directory === undefined || logDirs.includes(directory) ? [] : [{ partitionIndex }];
+    }),
+  }));
+  if (topics.every(({ partitions }) => partitions.length === 0)) return null;
+  return { body: { brokerId: id, brokerEpoch: epoch, directories: [{ id: logDirs[0], topics }] } };
+}
+
 export function assignReplicasToDirs(context: Context): Draft | null {
   const { random } = context;
   const broker = random.pickOrNull(brokersOf(context));
   if (broker === null) return null;
+  const missing = random.chance(0.5) ? missingReplicas(context, broker) : null;
+  if (missing !== null && broker.logDirs.length > 0) return missing;
   const topics = [...context.model.topics.values()];
   const directories = random.many(0, 3, () => ({
     id: random.oneOf<string>([

@@ -24,7 +24,7 @@ export const GENERATORS: Readonly<
   alterPartitionReassignments: [10, partitions.alterPartitionReassignments],
   listPartitionReassignments: [3, partitions.listPartitionReassignments],
   electLeaders: [8, partitions.electLeaders],
-  assignReplicasToDirs: [4, brokers.assignReplicasToDirs],
+  assignReplicasToDirs: [8, brokers.assignReplicasToDirs],
   brokerRegistration: [9, brokers.brokerRegistration],
   brokerHeartbeat: [16, brokers.brokerHeartbeat],
   unregisterBroker: [4, brokers.unregisterBroker],

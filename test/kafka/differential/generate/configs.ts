@@ -81,7 +81,7 @@ function someResource(context: Context): Resource {
       () => ({ resourceType: BROKER, resourceName: random.pick(["x", "-5", "1.5", "007", " 11"]) }),
     ],
     [8, () => ({ resourceType: CLIENT_METRICS, resourceName: random.pick(["m1", "m2", ""]) })],
-    [12, () => ({ resourceType: GROUP, resourceName: random.pick(["g1", "g2", ""]) })],
+    [24, () => ({ resourceType: GROUP, resourceName: random.pick(["g1", "g2", ""]) })],
     [2, () => ({ resourceType: BROKER_LOGGER, resourceName: random.pick(["11", "x", ""]) })],
     // Each resource once: Kafka merges duplicates into one unknown resource, and then does not respond.
     [

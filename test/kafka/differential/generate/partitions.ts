@@ -18,7 +18,9 @@ const TIMEOUT_MS = 60_000;
 export function alterPartition(context: Context): Draft | null {
   const { random } = context;
   const led = partitionsOf(context).filter(({ partition }) => partition.leader >= 0);
-  const chosen = random.pickOrNull(led);
+  // Only a change that completes such a reassignment elects another leader.
+  const leaving = led.filter(({ partition }) => partition.removing.includes(partition.leader));
+  const chosen = random.pickOrNull(leaving.length > 0 && random.chance(0.5) ? leaving : led);
   if (chosen === null) return null;
   const brokerId = random.chance(0.94) ? chosen.partition.leader : someBrokerId(context);
   const same = led.filter(({ partition }) => partition.leader === brokerId);

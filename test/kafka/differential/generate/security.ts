@@ -171,7 +171,11 @@ function someToken(context: Context): { hmac: Uint8Array | string; principal: Pr
 }
 
 export function renewDelegationToken(context: Context): Draft {
-  const renewPeriodMs = context.random.pick([-1n, 1n * DAY_MS, 3_600_000n, 100n * DAY_MS, 0n, -5n]);
+  const { random } = context;
+  // Only a successful renewal by 0 ms leads to an expired token, and most requests are refused.
+  const renewPeriodMs = random.chance(0.4)
+    ? 0n
+    : random.pick([-1n, 1n * DAY_MS, 3_600_000n, 100n * DAY_MS, -5n]);
   const { hmac, principal } = someToken(context);
   const draft = { body: { hmac, renewPeriodMs }, principal };
   if (renewPeriodMs !== 0n) return draft;
