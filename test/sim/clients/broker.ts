@@ -244,7 +244,7 @@ export class Broker {
 
   /** What an operator does while the broker is shut down. */
   #serviceDisks(): void {
-    const drawn = this.prng.below(8);
+    const drawn = this.prng.below(5);
     if (drawn < 2) this.#replaceDisks();
     else if (drawn < 3) this.disks.moveToNewDirectory();
   }

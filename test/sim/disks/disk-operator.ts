@@ -12,7 +12,7 @@ const PAUSE_MS = 500;
 const TOPIC = "disks";
 const PARTITIONS = 48;
 /** The moves that one request starts. */
-const MOVES = 3;
+const MOVES = 6;
 const UNCLEAN = 1;
 const timeoutMs = 3000;
 
@@ -86,7 +86,7 @@ export class DiskOperator {
       const topicPartitions = [{ topic: TOPIC, partitions: [partitionIndex] }];
       this.#write("electLeaders", { electionType: UNCLEAN, topicPartitions, timeoutMs });
     } else {
-      const choice = { leaderId: id, acceptsDataLoss: false, partitions };
+      const choice = { leaderId: id, acceptsDataLoss: this.#prng.below(2) === 0, partitions };
       this.#send({ kind: "choose-leader", sender: null, choice });
     }
   }

@@ -18,6 +18,8 @@ interface Disks {
 }
 
 export class BrokerDisks {
+  /** True once the first disks were replaced or swapped. */
+  isReplaced = false;
   readonly #prng: Prng;
   #mounted: Disks;
   /** Disks that were taken out, and come back with the next swap. */
@@ -53,11 +55,13 @@ export class BrokerDisks {
 
   /** Destroys both disks, and mounts empty ones. */
   replace(): void {
+    this.isReplaced = true;
     this.#mounted = this.#emptyDisks();
   }
 
   /** Mounts empty disks, or those that the previous swap took out. */
   swap(): void {
+    this.isReplaced = true;
     const returning = this.#unmounted;
     this.#unmounted = returning === null ? this.#mounted : null;
     this.#mounted = returning ?? this.#emptyDisks();

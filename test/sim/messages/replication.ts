@@ -3,7 +3,11 @@
  * the metadata, which can be outdated. A follower fetches within the event of its leader, so messages cost no events.
  */
 
-import type { MetadataView, PartitionAt } from "../../../src/state/model/metadata-view.ts";
+import type {
+  MetadataView,
+  PartitionAt,
+  PartitionState,
+} from "../../../src/state/model/metadata-view.ts";
 import type { Broker } from "../clients/broker.ts";
 import { pick } from "../pick.ts";
 import type { World } from "../world/world.ts";
@@ -14,10 +18,10 @@ const TOPIC = 2;
 const BROKER = 4;
 const MIN_ISR = "min.insync.replicas";
 const ALL = Number.MAX_SAFE_INTEGER;
-/** How many messages a follower copies while faults last. */
+/** How many messages a follower copies with one fetch, until the clients have ended. */
 const COPIED = [0, 1, ALL];
-/** A move takes long enough for its destination to fail meanwhile. */
-const COPIED_BY_DESTINATION = [...Array<number>(9).fill(0), 1, 1, ALL];
+/** The same for a follower that lags. */
+const COPIED_SLOWLY = [...Array<number>(9).fill(0), 1, 1, ALL];
 
 /** What a leader keeps in memory for one leader epoch. */
 interface Leadership {
@@ -119,12 +123,20 @@ export class Replication {
     const log = disks.open(key, assigned);
     const messages = log.truncateTo(leader);
     if (messages.length > 0) this.#world.checker.messagesTruncated(key, id, messages);
-    const isSlow = this.#world.plan.replacesDisks === true && own.addingReplicas.includes(id);
     log.copyFrom(
       leader,
-      this.#world.isHealed ? ALL : pick(prng, isSlow ? COPIED_BY_DESTINATION : COPIED),
+      this.#world.isOver ? ALL : pick(prng, this.#lags(own) ? COPIED_SLOWLY : COPIED),
     );
     return log.endOffset;
+  }
+
+  /**
+   * Changes of disks matter most while followers are outside the ISR. A broker with new disks catches up quickly, so that it
+   * overtakes the others.
+   */
+  #lags({ isr }: PartitionState): boolean {
+    const { id, disks } = this.#broker;
+    return this.#world.plan.replacesDisks === true && !isr.includes(id) && !disks.isReplaced;
   }
 
   #acknowledge(view: MetadataView, at: PartitionAt, leadership: Leadership): void {
