@@ -75,7 +75,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "late-report-empties-replica",
-    favour: withReplacedDisks,
+    ...LOSES_MESSAGES,
     description:
       "a replica that has caught up on its new disk is emptied by the report of that disk",
     patches: [{ file: HISTORY, find: "return isOnNewDisk ?", replace: "return false ?" }],
