@@ -26,7 +26,13 @@ export function replicasOf(
   registeredIds: ReadonlySet<number>,
   logDirs: LogDirs,
 ): Replica[] {
-  const { isr, adding_replicas: addingReplicas, candidates = [], disk_problems = [] } = partition;
+  const {
+    isr,
+    elr,
+    adding_replicas: addingReplicas,
+    candidates = [],
+    disk_problems = [],
+  } = partition;
   return candidates
     .filter(({ broker_id }) => registeredIds.has(broker_id))
     .map(({ broker_id: brokerId, is_active: isActive, left_isr_epoch: epoch }) => {
@@ -35,7 +41,7 @@ export function replicasOf(
         brokerId,
         isEmptied: problem === "emptied",
         isAvailable: isActive && (problem === undefined || problem === "emptied"),
-        syncOrder: syncOrderOf({ isr, addingReplicas }, brokerId, epoch ?? 0),
+        syncOrder: syncOrderOf({ isr, elr, addingReplicas }, brokerId, epoch ?? 0),
         bytes: replicaBytes(logDirs, brokerId, partitionName(partition)),
       };
     });

@@ -75,8 +75,14 @@ async function describeBroker(client: QuorateClient, id: number): Promise<Output
 async function unregisterBroker(client: QuorateClient, id: number, options: ConfirmOptions) {
   const partitions = await client.brokers.listPartitions(id).all();
   const dependent = partitions.filter(({ leader_id, isr }) => leader_id === id && isr.length === 1);
+  const abandoned = await keptOnlyBy(client, id, partitions.filter(isOffline));
+  const warning = partitionSentence(
+    `Partitions in which an emptied replica can lead without it, which discards the messages on broker ${id}`,
+    [...abandoned],
+  );
   if (!options.yes) {
     const { value } = await client.brokers.get(id);
+    const staying = partitions.filter((one) => isOffline(one) && !abandoned.has(one));
     const sentences = [
       `This unregisters broker ${id}, which is ${brokerState(value)} and has ${counted(partitions.length, "replica")}.`,
       ...(partitions.length > 0
@@ -89,7 +95,8 @@ async function unregisterBroker(client: QuorateClient, id: number, options: Conf
         "Partitions that go offline, because no other replica is in sync",
         dependent,
       ),
-      ...partitionSentence("Partitions that stay offline", partitions.filter(isOffline)),
+      ...partitionSentence("Partitions that stay offline", staying),
+      ...warning,
     ];
     await confirm(options, sentences.join(" "));
   }
@@ -104,6 +111,7 @@ async function unregisterBroker(client: QuorateClient, id: number, options: Conf
     );
   const sentences = [
     `Unregistered broker ${id}.`,
+    ...warning,
     ...partitionSentence("Its partitions that are offline now", offline),
   ];
   return changeOutput(sentences.join(" "), {
@@ -113,6 +121,20 @@ async function unregisterBroker(client: QuorateClient, id: number, options: Conf
       partition_id,
     })),
   });
+}
+
+/** The partitions whose other replicas on registered brokers are all emptied, so that only this broker upholds the veto. */
+async function keptOnlyBy(client: QuorateClient, id: number, offline: readonly KafkaPartition[]) {
+  const suspects = offline.filter(({ disk_problems }) => disk_problems !== undefined);
+  const brokers = suspects.length === 0 ? [] : await client.brokers.list().all();
+  const registeredIds = new Set(brokers.map(({ broker_id }) => broker_id));
+  const isKeptOnlyByIt = ({ replica_ids, disk_problems = [] }: KafkaPartition) => {
+    const isEmptied = (brokerId: number) =>
+      disk_problems.some((one) => one.broker_id === brokerId && one.problem === "emptied");
+    const others = replica_ids.filter((other) => other !== id && registeredIds.has(other));
+    return !isEmptied(id) && others.length > 0 && others.every(isEmptied);
+  };
+  return new Set(suspects.filter(isKeptOnlyByIt));
 }
 
 function isOffline({ leader_id }: KafkaPartition): boolean {

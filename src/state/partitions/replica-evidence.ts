@@ -15,13 +15,16 @@ export interface ReplicaEvidence {
   readonly bytes: number | undefined;
 }
 
-/** Higher for a replica that was in the ISR later. `leftIsrEpoch` is 0 if the replica never was, or that is unknown. */
+/**
+ * Highest for the members of the ISR and the ELR, which have all committed messages. Otherwise higher for a replica that was in
+ * the ISR later. `leftIsrEpoch` is 0 if the replica never was, or that is unknown.
+ */
 export function syncOrderOf(
-  { isr, addingReplicas }: Pick<PartitionState, "isr" | "addingReplicas">,
+  { isr, elr, addingReplicas }: Pick<PartitionState, "isr" | "elr" | "addingReplicas">,
   brokerId: number,
   leftIsrEpoch: number,
 ): number {
-  if (isr.includes(brokerId)) return Number.MAX_SAFE_INTEGER;
+  if (isr.includes(brokerId) || elr.includes(brokerId)) return Number.MAX_SAFE_INTEGER;
   return leftIsrEpoch || (addingReplicas.includes(brokerId) ? -1 : 0);
 }
 
@@ -37,6 +40,7 @@ export function truncatedBy<Replica extends ReplicaEvidence>(
 
 function mayHaveMore(other: ReplicaEvidence, leader: ReplicaEvidence): boolean {
   if (other.bytes === 0 || (other.bytes === undefined && other.isEmptied)) return false;
+  if (leader.bytes === 0) return true;
   const wasInSyncLater = other.syncOrder > leader.syncOrder;
   // The order says nothing about how much of an emptied replica is left.
   if (other.bytes === undefined || leader.bytes === undefined)

@@ -38,7 +38,7 @@ test.each([
   ["a later survivor that retention has shrunk", "900, 200, emptied 0", "undecided"],
   ["a later survivor that is down", "100, down, emptied 0", "unavailable"],
   ["an earlier survivor that is down", "down, 200, emptied 0", 2],
-  ["an earlier survivor that is down, and no messages", "down, 0, emptied 0", 2],
+  ["an empty log beside an earlier survivor that is down", "down, 0, emptied 0", "unavailable"],
   ["survivors that left the ISR together", "100, together 200, emptied 0", 2],
   ["a later replica that was erased unnoticed", "100, 0", 1],
   ["a wiped leader whose only survivor is down", "down, emptied 0", "unavailable"],

@@ -206,3 +206,40 @@ test("over HTTP, a leader must be available, and may lack messages only with con
   ] as const)
     await expect(client.elections.elect(incomplete)).rejects.toMatchObject({ status: 400 });
 });
+
+test("a broker that has left the ISR later, but uncleanly, is not elected while a member of the ELR is down", async () => {
+  const cluster = await RestartCluster.start({ metadataVersion: 26 });
+  await cluster.client.topics.delete("orders");
+  await cluster.createTopic("t", 2, [11, 12]);
+  await cluster.stop(12, 11);
+  await cluster.register(11);
+  expect((await cluster.client.partitions.get("t", 0)).value.elr).toEqual([12]);
+  expect(await cluster.command("election unclean --yes")).toEqual([
+    2,
+    HEAD,
+    expect.stringContaining("broker 12 may have more, but cannot lead now"),
+  ]);
+  const partitions = [{ topic_name: "t", partition_id: 0 }];
+  const { value } = await cluster.client.elections.elect({
+    election_type: "UNCLEAN",
+    leader_id: 11,
+    partitions,
+  });
+  expect(value.data).toMatchObject([{ error: "POLICY_VIOLATION" }]);
+});
+
+test("broker unregister warns if it lets an emptied replica lead", async () => {
+  const { cluster, start } = await startOffline({ last: [[11, 12]], shared: [[11, 12, 13]] });
+  await start(11);
+  const warning =
+    "Partitions in which an emptied replica can lead without it, which discards the messages on broker 12: last/0.";
+  await expect(cluster.command("broker unregister 12")).rejects.toThrow(
+    `Partitions that stay offline: shared/0. ${warning}`,
+  );
+  expect(await cluster.command("broker unregister 12 --yes")).toEqual([
+    0,
+    expect.stringContaining(warning),
+  ]);
+  await cluster.run(0);
+  expect([await cluster.leaders("last"), await cluster.leaders("shared")]).toEqual([[11], [-1]]);
+});
