@@ -1,7 +1,7 @@
 /** Keeps a topic whose partitions live long enough to lose disks, moves its replicas, and elects leaders for offline partitions. */
 
 import type { Prng } from "../../../src/base/prng.ts";
-import type { ApiRequest } from "../../../src/controller/call-table.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
 import type { PartitionAt } from "../../../src/state/model/metadata-view.ts";
 import { SERIAL_CONFIG } from "../invariant/clients/topics-as-requested.ts";
 import { pick } from "../pick.ts";
@@ -15,6 +15,8 @@ const PARTITIONS = 48;
 const MOVES = 6;
 const UNCLEAN = 1;
 const timeoutMs = 3000;
+
+type OnReply = (reply: ApiReply | null) => void;
 
 export class DiskOperator {
   readonly #world: World;
@@ -81,13 +83,19 @@ export class DiskOperator {
       return;
     }
     const partitions = [{ topic: TOPIC, partitionIndex }];
-    checker.uncleanElectionRequested({ id: this.#world.nextSerial(), partitions });
+    const election = { id: this.#world.nextSerial(), partitions };
+    checker.uncleanElectionRequested(election);
+    // After any other reply the election can still happen.
+    const onReply = (reply: ApiReply | null) => {
+      if (reply?.kind === "written" || reply?.kind === "leader-chosen")
+        checker.uncleanElectionDone(election.id);
+    };
     if (drawn < 5) {
       const topicPartitions = [{ topic: TOPIC, partitions: [partitionIndex] }];
-      this.#write("electLeaders", { electionType: UNCLEAN, topicPartitions, timeoutMs });
+      this.#write("electLeaders", { electionType: UNCLEAN, topicPartitions, timeoutMs }, onReply);
     } else {
       const choice = { leaderId: id, acceptsDataLoss: this.#prng.below(2) === 0, partitions };
-      this.#send({ kind: "choose-leader", sender: null, choice });
+      this.#send({ kind: "choose-leader", sender: null, choice }, onReply);
     }
   }
 
@@ -99,12 +107,12 @@ export class DiskOperator {
     this.#write("createTopics", { topics: [topic], timeoutMs });
   }
 
-  #write(api: string, body: object): void {
-    this.#send({ kind: "write", sender: null, api, body } as ApiRequest);
+  #write(api: string, body: object, onReply?: OnReply): void {
+    this.#send({ kind: "write", sender: null, api, body } as ApiRequest, onReply);
   }
 
-  #send(request: ApiRequest): void {
+  #send(request: ApiRequest, onReply: OnReply = () => {}): void {
     const { gateway, leader } = this.#world;
-    gateway.call(CLIENT_ID, leader?.id ?? 1, request, () => {});
+    gateway.call(CLIENT_ID, leader?.id ?? 1, request, onReply);
   }
 }

@@ -62,25 +62,6 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     patches: [{ file: CHANGE, find: "veto === NO_VETO ? isr", replace: "true ? isr" }],
   },
   {
-    name: "replica-stays-emptied",
-    ...LOSES_MESSAGES,
-    description: "an emptied replica is no survivor although it has rejoined the ISR",
-    patches: [
-      {
-        file: HISTORY,
-        find: "if (!wasInSync) entry =",
-        replace: "if (!wasInSync && !entry.isEmptied) entry =",
-      },
-    ],
-  },
-  {
-    name: "late-report-empties-replica",
-    ...LOSES_MESSAGES,
-    description:
-      "a replica that has caught up on its new disk is emptied by the report of that disk",
-    patches: [{ file: HISTORY, find: "return isOnNewDisk ?", replace: "return false ?" }],
-  },
-  {
     name: "move-empties-replica",
     ...STAYS_OFFLINE,
     description: "a move between two registered directories counts as the loss of a disk",

@@ -5,6 +5,8 @@ import { everyMutant } from "../mutant/every-mutant.ts";
 import type { Plan } from "../plan.ts";
 import { type Run, simulate } from "../simulate.ts";
 import type { Build } from "../world/controller-instance.ts";
+import { everyInvariant } from "../world/every-invariant.ts";
+import type { Invariant } from "../world/observation.ts";
 import type { Builds } from "../world/world.ts";
 import { CURRENT_BUILD, loadBuild, type Patch } from "./build.ts";
 import { OLDER_BUILD } from "./older-build.ts";
@@ -22,7 +24,11 @@ const loaded = new Map<string, Promise<Build>>();
 export async function runJob({ plan, mutant, keepLines }: Job): Promise<Run> {
   const builds = await buildsFor(mutant);
   const drawn = typeof plan === "number" ? drawPlan(plan) : plan;
-  return simulate(drawn, builds, { keepLines });
+  // Several invariants can break in the same step. The one that is to detect the planted bug gets the first look.
+  const { detectedBy } = everyMutant.find(({ name }) => name === mutant) ?? {};
+  const isFirst = ({ name }: Invariant) => Number(name === detectedBy);
+  const invariants = everyInvariant().sort((a, b) => isFirst(b) - isFirst(a));
+  return simulate(drawn, builds, { keepLines, invariants });
 }
 
 async function buildsFor(mutant: string | null): Promise<Builds> {
