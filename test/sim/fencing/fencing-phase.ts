@@ -221,13 +221,16 @@ function crashOne(world: World, broker: Broker, crashController?: () => void): v
   pass(world, withinMs);
   if (offlineCount() > offlineBefore)
     world.stop("no-partition-offline-early", `a partition of broker ${id} has lost its leader`);
+  // No proof is possible then, so the session decides.
+  const lacksProof = world.listenerHosts.hasFailedRoutinely(world.leader?.id ?? -1, id);
+  if (lacksProof) pass(world, SESSION_END_MS);
   const kept = partitionsOf(world, broker).filter(({ partition }) => partition.isr.includes(id));
   const isFenced = viewOf(world).broker(id)?.fenced === true;
   const hasSuccessor = ({ partition }: PartitionAt): boolean =>
     partition.isr.some((other) => other !== id && canLead(viewOf(world), partition, other));
   if (kept.some(hasSuccessor) || (kept.length === 0 && !isFenced))
     world.stop("crash-is-detected", `broker ${id} is in service ${withinMs} ms after its crash`);
-  world.coverage.count(`fencing: ${isFenced ? "early" : "deferred"}`);
+  if (!lacksProof) world.coverage.count(`fencing: ${isFenced ? "early" : "deferred"}`);
   broker.start();
 }
 

@@ -4,10 +4,12 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { currentCommit } from "../../harness/current-commit.ts";
 import { DAMAGE_KINDS } from "../damage/damage-plan.ts";
 import { featuresOf } from "../features.ts";
+import { drawBasePlan, type Plan } from "../plan.ts";
 import type { Run } from "../simulate.ts";
 import { seedsOfCommit } from "../tool/commit-seeds.ts";
 import { summarizeFailure } from "../tool/failure-report.ts";
 import { Pool } from "../tool/pool.ts";
+import { RARE_STATES } from "../tool/rare-states.ts";
 import { NOT_EXPLAINED, unreachedStates, wronglyExplained } from "../tool/reachable.ts";
 import { regressionPlans, runPlans, seedsUpTo } from "../tool/run-plans.ts";
 import { Tally } from "../tool/tally.ts";
@@ -35,12 +37,13 @@ function unexplainedStates(): string[] {
 }
 
 /** The seeds of a commit can miss a rare state by chance, which must not fail the test. */
-function* fixedSeedsUntilAllIsReached(): Generator<number> {
+function* fixedSeedsUntilAllIsReached(): Generator<number | Plan> {
   for (const seed of seedsUpTo(LAST_FIXED_SEED)) {
     const missing = unexplainedStates();
     if (missing.length === 0) return;
     if (seed % 100 === 1) print(`continuing with seed ${seed} to reach: ${missing.join(", ")}`);
-    yield seed;
+    const favour = missing.map((state) => RARE_STATES[state]).find((one) => one !== undefined);
+    yield favour?.(drawBasePlan(seed)) ?? seed;
   }
 }
 

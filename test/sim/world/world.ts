@@ -101,7 +101,7 @@ export class World {
   readonly watcher: TopicPoller;
   readonly voterAdministrator: VoterAdministrator;
   readonly parking = new ParkingHosts(this);
-  readonly #listenerHosts = new ListenerHosts(this);
+  readonly listenerHosts = new ListenerHosts(this);
   readonly lulls: Lulls;
   /** Open Kafka connections by id. */
   readonly links = new Map<number, KafkaLink>();
@@ -300,7 +300,7 @@ export class World {
         this.links.delete(effect.connectionId);
         return;
       case "check-listeners":
-        this.#listenerHosts.check(instance, effect.request);
+        this.listenerHosts.check(instance, effect.request);
         return;
       case "find-added-controllers":
         this.parking.findAdded(instance);
