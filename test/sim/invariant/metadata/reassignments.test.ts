@@ -127,3 +127,10 @@ test("partitions of a deleted topic are not checked", () => {
   commit(record("removeTopic", { topicId: TOPIC_A }));
   commit(change({ replicas: [] }));
 });
+
+test("a broker without a replica may lead only while an operator's election is in flight", () => {
+  invariant.onUncleanElectionRequested({ id: 1, partitions: null });
+  commit(change({ replicas: [3, 1], isr: [3], leader: 3 }));
+  invariant.onUncleanElectionDone(1);
+  expect(problem(change({ replicas: [4, 1], isr: [4], leader: 4 }))).toBe(ENDED);
+});

@@ -1,10 +1,16 @@
 /**
  * A partition keeps all its replicas while it is reassigned. The reassignment completes only when all new replicas are in
- * the ISR, and nothing else changes the replicas (KIP-455).
+ * the ISR, and nothing else changes the replicas (KIP-455), unless an operator elects a broker that has no replica.
  */
 
 import type { MetadataRecord } from "../../../../src/protocol/metadata-record.ts";
-import { type CommittedEntry, type Invariant, InvariantBroken } from "../../world/observation.ts";
+import {
+  type CommittedEntry,
+  type Invariant,
+  InvariantBroken,
+  type UncleanElection,
+} from "../../world/observation.ts";
+import { UncleanConsent } from "../../world/unclean-consent.ts";
 
 interface Partition {
   readonly replicas: readonly number[];
@@ -18,8 +24,19 @@ type DataOf<N extends MetadataRecord["type"]> = Extract<MetadataRecord, { type: 
 export class Reassignments implements Invariant {
   readonly name = "reassignments";
   readonly #partitions = new Map<string, Partition>();
+  readonly #consent = new UncleanConsent();
 
-  onCommitted({ records, baseOffset }: CommittedEntry): void {
+  onUncleanElectionRequested(election: UncleanElection): void {
+    this.#consent.onRequested(election);
+  }
+
+  onUncleanElectionDone(id: number): void {
+    this.#consent.onDone(id);
+  }
+
+  onCommitted(entry: CommittedEntry): void {
+    const { records, baseOffset } = entry;
+    this.#consent.apply(entry);
     for (const { type, data } of records) {
       if (type === "partition") {
         this.#partitions.set(`${data.topicId}-${data.partitionId}`, {
@@ -47,7 +64,11 @@ export class Reassignments implements Invariant {
     const isUnclean =
       data.isr?.length === 1 && data.isr[0] === data.leader && !before.isr.includes(data.leader);
     const isCompletedFirst = isUnclean && problemOf(before, { ...after, isr: before.isr }) === null;
-    const problem = isCompletedFirst ? null : problemOf(before, after);
+    const isRestartedEmpty =
+      isUnclean &&
+      !before.replicas.includes(data.leader) &&
+      this.#consent.isRequested({ topicId: data.topicId, partitionIndex: data.partitionId });
+    const problem = isCompletedFirst || isRestartedEmpty ? null : problemOf(before, after);
     if (problem !== null) {
       const fact = `partition ${key} at offset ${at}: ${problem}; before ${format(before)}, after ${format(after)}`;
       throw new InvariantBroken(this.name, fact);
