@@ -46,7 +46,7 @@ export class Client {
   readonly #prng: Prng;
   readonly #directory: LeaderHint;
   readonly #path: Path;
-  readonly #patienceMs: number;
+  readonly #drawnPatienceMs: number;
   readonly #keyed: IdempotentWrites;
   #link: KafkaLink | null = null;
 
@@ -57,12 +57,17 @@ export class Client {
     this.id = id;
     this.#prng = prng;
     this.#directory = new LeaderHint(world.plan.controllers, prng);
-    this.#patienceMs = PATIENCE_MS[prng.below(PATIENCE_MS.length)] ?? 9000;
+    this.#drawnPatienceMs = PATIENCE_MS[prng.below(PATIENCE_MS.length)] ?? 9000;
     this.#keyed = new IdempotentWrites(world, id, {
       prng,
       ask: (request, done) => this.#ask(request, done),
     });
     this.#path = (["gateway", "gateway", "kafka", "envelope"] as const)[id % 4] ?? "gateway";
+  }
+
+  /** In a slow world every write can outlast a short patience, which must not count as a quorum that does not recover. */
+  get #patienceMs(): number {
+    return this.#world.isHealed ? Math.max(...PATIENCE_MS) : this.#drawnPatienceMs;
   }
 
   start(): void {
