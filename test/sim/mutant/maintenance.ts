@@ -7,6 +7,7 @@ const file = "src/state/brokers/maintenance-progress.ts";
 export const MAINTENANCE_MUTANTS: readonly Mutant[] = [
   {
     name: "drained-broker-leads",
+    knownSeed: 11,
     detectedBy: "maintenance-ends",
     description: "a broker counts as drained although it keeps its leaderships",
     patches: [
