@@ -1,5 +1,6 @@
 /** Planted bugs in topic policies. */
 
+import { NO_RATES } from "../world/network.ts";
 import type { Mutant } from "./mutant.ts";
 
 export const POLICY_MUTANTS: readonly Mutant[] = [
@@ -17,8 +18,17 @@ export const POLICY_MUTANTS: readonly Mutant[] = [
   },
   {
     name: "totals-counted-once",
+    knownSeed: 4,
     detectedBy: "policies-enforced",
     description: "the totals of a policy miss the topics that are created after the first count",
+    // Each new active controller counts again.
+    favour: (plan) => ({
+      ...plan,
+      hasPolicies: true,
+      faults: [],
+      rates: NO_RATES,
+      faultyEvents: 25_000,
+    }),
     patches: [
       {
         file: "src/state/policies/topic-totals.ts",
