@@ -5,9 +5,12 @@ import {
   type BrokerState,
   isInMaintenance,
   type MetadataView,
+  NO_LEADER,
   type PartitionState,
 } from "../model/metadata-view.ts";
+import { isReassigning } from "../partitions/partition-reassignment.ts";
 import { diskProblemOf } from "../partitions/replica-problems.ts";
+import { isUnderReplicated } from "../table/partition-mark.ts";
 import type { Goal, PlanOptions, Scope } from "./plan.ts";
 import { canReceiveReplicas, finalReplicas, isClosedToReplicas } from "./rack-spread.ts";
 import { Role } from "./replica-table.ts";
@@ -97,6 +100,9 @@ export class GoalRules {
   /** Whether the goal is to replace a replica. A repair keeps an emptied replica, which its broker is copying again. */
   mustLeave(partition: PartitionState, brokerId: number): boolean {
     if (this.goal.kind !== "repair") return this.leavingIds.has(brokerId);
+    // `checkGoal` finds the replicas to repair by their ISRs, and the search relies on that check for enough brokers.
+    const isComplete = !isUnderReplicated(partition) && !isReassigning(partition);
+    if (isComplete && partition.leader !== NO_LEADER) return false;
     const problem = diskProblemOf(this.#view, partition, brokerId);
     return problem === "failed" || problem === "missing";
   }

@@ -188,6 +188,11 @@ test("a repair replaces only the replicas whose directory is gone, also on a bro
   expect(plan.blocked).toMatchObject([{ partitionIndex: 2, reason: "no-leader" }]);
 });
 
+test("a repair leaves a replica without its directory alone while it is in a complete ISR", () => {
+  const state = cluster("--", { t: [{ replicas: [1, 2], directories: [uuid(9), dirOf(2)] }] });
+  expect(movesOf(planIn(state, { kind: "repair" }))).toEqual([]);
+});
+
 test("on random clusters with fenced brokers, a plan keeps to its destinations, names exactly the partitions that it spreads worse, and is final", () => {
   let worseCount = 0;
   for (let seed = 0; seed < 60; seed++) {
