@@ -112,6 +112,8 @@ function hasWorkingLeader(world: World): boolean {
 function isSettled(world: World): boolean {
   const leader = world.leader?.instance?.node.parts;
   if (leader === undefined || leader === null) return false;
+  // With a small work budget, all controllers can have the whole log between two steps of an election.
+  if (leader.leadership.active?.scope.sessions.hasUnfinishedWork === true) return false;
   const { endOffset } = leader.log;
   for (const { instance } of world.hosts) {
     const parts = instance?.node.parts ?? null;
