@@ -19,7 +19,7 @@ export interface DecisionScope {
   readonly metadata: Pick<LocalMetadata, "view" | "committedView" | "committedEndOffset"> & {
     readonly log: Pick<ApplyingLog, "endOffset" | "changes" | "epochAt" | "counter">;
   };
-  readonly clock: Pick<QuorumClock, "timeMs" | "mayDelete">;
+  readonly clock: Pick<QuorumClock, "latestTimeMs" | "mayDelete" | "timeMs">;
   readonly prng: Prng;
   readonly budget: WorkBudget;
   /** The newest voters, committed or not. */

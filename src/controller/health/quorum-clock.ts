@@ -73,6 +73,8 @@ export class QuorumClock {
   #peers: readonly number[] = [];
   #state: Verdict["kind"] | "unknown" = "agreed";
   #offsetMs = 0;
+  /** How far the latest clock of the last comparison is ahead of this one. */
+  #latestOffsetMs = 0;
   #lastEventMs: number;
   /** When a majority last had the time of this controller. */
   #agreedMs = Number.NEGATIVE_INFINITY;
@@ -115,6 +117,11 @@ export class QuorumClock {
   /** The time of the quorum in ms since 1970. It equals `nowMs` while the clock of this controller is right. */
   timeMs(nowMs: number): number {
     return nowMs + this.#offsetMs;
+  }
+
+  /** Like `timeMs`, but the latest of the clocks while none has a majority. For deadlines that must not pass too early. */
+  latestTimeMs(nowMs: number): number {
+    return this.#state === "disputed" ? nowMs + this.#latestOffsetMs : this.timeMs(nowMs);
   }
 
   /**
@@ -213,7 +220,10 @@ export class QuorumClock {
       judgeByMajority(samples, voters) ??
       (isRight ? null : judgeByWitness(samples)) ??
       (isRight || this.#state === "skewed" ? null : judgeByMedian(samples));
-    if (verdict !== null) this.#adopt(verdict, nowMs);
+    if (verdict !== null) {
+      this.#adopt(verdict, nowMs);
+      this.#latestOffsetMs = Math.max(0, ...samples.map((one) => one.offsetMs));
+    }
     this.#haveAllAnswered = samples.length === peers.length;
     if (pendingCount > 0) return;
     this.#round = null;

@@ -95,7 +95,8 @@ export function replayStoredResponse(
   return ({ records, response }) => {
     if (records.length === 0 && !needsStoring(write, response)) return [];
     const removed = canRemoveExpired ? [removeExpiredResponsesRecord(nowMs)] : [];
-    const stored = storedResponseRecord(APIS[api], write, response, timeMs);
+    // By a clock that is behind, the key would expire as soon as the time is corrected.
+    const stored = storedResponseRecord(APIS[api], write, response, clock.latestTimeMs(nowMs));
     return [...removed, stored];
   };
 }

@@ -194,6 +194,20 @@ test("two controllers whose clocks differ from their start serve changes by the 
   expect(cluster.ids.map((id) => skewOf(cluster, id))).toEqual([null, STEPS[0][1], null]);
 });
 
+test("an idempotency key that is stored while two clocks differ outlasts the correction of the time", () => {
+  const { cluster, admin } = clusterForKeys();
+  for (const id of cluster.ids) cluster.kill(id);
+  cluster.setClock(2, -HOUR_MS);
+  for (const id of [1, 2]) cluster.start(id);
+  const leader = cluster.leader();
+  cluster.run(100);
+  const request = creationOf(admin, "t", keyed("t"));
+  const first = written(cluster.api(leader, request));
+  cluster.start(3);
+  cluster.run(5000);
+  expect(written(cluster.api(cluster.leader(), request)).body).toEqual(first.body);
+});
+
 test("a pause of all controllers is no fault, and an idle quorum compares no clocks", () => {
   const { cluster, leader } = clusterWithBroker();
   cluster.nowMs += HOUR_MS;
