@@ -46,6 +46,7 @@ export function runFencing(world: World): void {
     world.expandsIsrs = true;
     pass(world, SESSION_END_MS);
     world.expandsIsrs = false;
+    world.undisturbedSinceMs = world.scheduler.nowMs;
     pass(world, PROXY_DOWN_MS);
     const episode = anyOf(episodes);
     world.coverage.count(`fencing: episode ${episode.name}`);

@@ -3,7 +3,7 @@
  * `test/kafka/message-losses.long.test.ts` shows each of them with Apache's controller.
  */
 export const LOSS_EXCEPTIONS = [
-  /** A replica loses a disk that its broker has not reported for it, so the metadata shows no change. */
+  /** A replica acknowledges messages on a disk that is not reported for it, and loses that disk. */
   "unreported-directory",
   /** A reassignment removes the other replicas before the remaining one has reported its new disk. */
   "removal-before-report",

@@ -131,8 +131,9 @@ function checkIdle(world: World): void {
   const { hosts, brokers, plan } = world;
   const most = MAX_IDLE_EVENTS_PER_SECOND * (hosts.length + brokers.length);
   let perSecond = runIdle(world);
-  // With a small work budget each step of the last snapshots is an event. Unlike a busy loop, that work ends.
-  const hasSmallSteps = plan.work !== undefined && plan.snapshots !== undefined;
+  // With a small work budget each step of the last snapshots or scrubs is an event. Unlike a busy loop, that work ends.
+  const hasSmallSteps =
+    plan.work !== undefined && (plan.snapshots !== undefined || plan.usesSql === true);
   if (perSecond > most && hasSmallSteps) perSecond = runIdle(world);
   if (perSecond > most)
     world.stop("idle-is-stable", `an idle world has ${perSecond} events a second`);

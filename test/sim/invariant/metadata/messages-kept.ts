@@ -57,6 +57,14 @@ export class MessagesKept implements Invariant {
     const known = this.#acknowledged.get(key) ?? new Set();
     for (const message of messages) known.add(message);
     this.#acknowledged.set(key, known);
+    const partition = this.#log.partitions.get(key);
+    // A leader cannot know that a running follower has changed its disk since its fetch, or has fetched to an unreported one.
+    for (const id of partition?.isr ?? []) {
+      if (partition === undefined || !this.#disksOf(id).isReplaced) continue;
+      const own = this.#messagesOf(id, key);
+      if (this.#hasLostAssignedDisk(partition, id) || !messages.every((one) => own.includes(one)))
+        this.#unreported.add(`${key} ${id}`);
+    }
   }
 
   onBrokerDisksLeaving(brokerId: number): void {
