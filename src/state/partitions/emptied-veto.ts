@@ -8,6 +8,7 @@
 
 import { NO_LEADER, type PartitionState } from "../model/metadata-view.ts";
 import { eligibleReplicas, isEmptied, ranked } from "../model/survivors.ts";
+import type { Veto } from "./leader-election.ts";
 import { type BrokerOf, historyAfter } from "./replica-history.ts";
 
 /** What the veto knows besides the partition. */
@@ -28,16 +29,6 @@ interface PendingChange {
   /** The topic or the request allows an unclean election. */
   readonly allowsUnclean: boolean;
   isAcceptable(replica: number): boolean;
-}
-
-export interface Veto {
-  /** These replicas leave the ISR, and are not elected. */
-  readonly replicas: readonly number[];
-  /**
-   * The candidates of an unclean election in place of a vetoed replica that could lead now, with the probably most complete
-   * one first. Empty if there is no such replica, or if no unclean election is allowed.
-   */
-  readonly substitutes: readonly number[];
 }
 
 export const NO_VETO: Veto = { replicas: [], substitutes: [] };

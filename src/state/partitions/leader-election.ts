@@ -9,7 +9,6 @@ import {
   type PartitionState,
   type ViewCache,
 } from "../model/metadata-view.ts";
-import type { Veto } from "./emptied-veto.ts";
 
 /**
  * `preferred` elects the first replica if it is eligible; `online` keeps an eligible leader; `unclean` accepts any active
@@ -21,6 +20,17 @@ export type ElectionMode = "preferred" | "online" | "unclean";
 export const UNASSIGNED_DIR: Uuid = "AAAAAAAAAAAAAAAAAAAAAQ";
 export const LOST_DIR: Uuid = "AAAAAAAAAAAAAAAAAAAAAg";
 export const MIGRATING_DIR: Uuid = "AAAAAAAAAAAAAAAAAAAAAA";
+
+/** The result of `vetoOf`. */
+export interface Veto {
+  /** These replicas leave the ISR, and are not elected. */
+  readonly replicas: readonly number[];
+  /**
+   * The candidates of an unclean election in place of a vetoed replica that could lead now, with the probably most complete
+   * one first. Empty if there is no such replica, or if no unclean election is allowed.
+   */
+  readonly substitutes: readonly number[];
+}
 
 interface Election {
   readonly mode: ElectionMode;

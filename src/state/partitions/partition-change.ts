@@ -7,8 +7,8 @@ import type { Uuid } from "../../base/uuid.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { hashOrder } from "../java/hash-order.ts";
 import { LeaderRecoveryState, NO_LEADER, type PartitionState } from "../model/metadata-view.ts";
-import { NO_VETO, type Veto, type VetoRules, vetoOf } from "./emptied-veto.ts";
-import { type ElectionMode, electLeader } from "./leader-election.ts";
+import { NO_VETO, type VetoRules, vetoOf } from "./emptied-veto.ts";
+import { type ElectionMode, electLeader, type Veto } from "./leader-election.ts";
 
 export type PartitionChange = Extract<NewRecord, { type: "partitionChange" }>;
 type ChangeData = PartitionChange["data"];
