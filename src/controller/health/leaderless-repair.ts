@@ -10,6 +10,7 @@ import { majorityOf } from "../../raft/progress/high-watermark.ts";
 import type { EpochLeader } from "../../raft/role-history.ts";
 import { type ElectionState, NO_ELECTION } from "../../raft/storage/election-store.ts";
 import { compareEnds, type EpochEnd } from "../../raft/storage/raft-log.ts";
+import { endOffsetOf } from "./acknowledged-offsets.ts";
 import type { LossReport, VoterReport } from "./voter-reports.ts";
 
 /** The responses to one round of requests, all of which were sent after the recovery began. */
@@ -32,6 +33,8 @@ interface Survey {
   /** The voters that take part in Raft and remember their votes. */
   readonly open: readonly VoterReport[];
   readonly recovering: readonly LossReport[];
+  /** Those of `open` that lack what they have acknowledged. They respond as intact until their start wait shows that. */
+  readonly unnoticedCopies: readonly VoterReport[];
   readonly isComplete: boolean;
   /** The intact voter with the longest log. */
   readonly source: VoterReport;
@@ -55,12 +58,17 @@ export function decideRejoin(
   const source = longestIntact(open);
   if (source === undefined) return wait("no voter has reported an intact log");
   if (!isVoter(own)) return wait("this controller is not a voter, and needs a leader");
+  const unnoticedCopies = open.filter(({ id, logEnd }) => {
+    const voter = voters.find((one) => one.id === id);
+    return voter && open.some((one) => endOffsetOf(voter, one.acknowledged) > logEnd.endOffset);
+  });
   const all = [...open, ...recovering];
   const survey = {
     own,
     majority: majorityOf(voters.length),
     open,
     recovering,
+    unnoticedCopies,
     isComplete: all.length === voters.length,
     source,
     highestEpoch: Math.max(...all.map(({ epoch }) => epoch)),
@@ -111,7 +119,8 @@ function decideWithoutVote(survey: Survey): Verdict {
   const unrepaired = recovering.find(({ hasVote }) => hasVote);
   if (unrepaired !== undefined)
     return wait(`the damaged log of controller ${unrepaired.id} may have the newest records`);
-  if (recovering.length >= survey.majority && recovering.some(({ logEnd }) => logEnd === null))
+  const lostCount = recovering.length + survey.unnoticedCopies.length;
+  if (lostCount >= survey.majority && recovering.some(({ logEnd }) => logEnd === null))
     return wait("a majority has lost data, and an unreadable database may have the newest records");
   const all = [...open, ...recovering];
   const longer = all.find(({ logEnd }) => logEnd && compareEnds(logEnd, source.logEnd) > 0);

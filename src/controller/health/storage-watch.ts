@@ -201,7 +201,9 @@ export class StorageWatch {
     const isIntact = this.#damage === null && !replica.isRefetching;
     const { controllerId: id, document } = settings;
     // With an empty log, a controller with a new disk takes itself for a voter.
-    const remembersVotes = replica.isVoter && logEnd.epoch > 0;
+    const isKnownVoter = replica.isVoter && logEnd.epoch > 0;
+    // Only the start wait shows whether the disk is an older copy.
+    const remembersVotes = isKnownVoter && replica.unheardVoters.length === 0;
     const voters = replica.voters();
     const isDynamic = replica.kraftVersion > 0;
     const isSettled = isLeader ? replica.hasCommittedVoters : replica.areVotersCommitted;

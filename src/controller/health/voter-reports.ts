@@ -13,7 +13,7 @@ import { COUNT, ENDPOINT, ID, type MessageKind, type PeerMessages } from "./peer
 export interface VoterReport extends VoterPosition {
   /** False while the voter knows of damage in its log or its snapshots, or is fetching them again. */
   readonly isIntact: boolean;
-  /** False if the disk of the controller may have been replaced. Its epoch then says nothing about earlier elections. */
+  /** False if the disk of the controller may have been replaced, or be an older copy. Its epoch then says nothing about earlier elections. */
   readonly remembersVotes: boolean;
   /** True while the voters, or the sender's own election, may be uncommitted. Other voters may then elect the next leader. */
   readonly mayChangeVoters: boolean;

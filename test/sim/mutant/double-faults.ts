@@ -77,9 +77,7 @@ export const DOUBLE_FAULT_MUTANTS: readonly Mutant[] = [
     name: "rejoins-after-lost-majority",
     description: "two voters without their databases elect a leader that they had replaced",
     favour: after("replaced-leader", "database", "database"),
-    patches: [
-      { file, find: "if (recovering.length >= survey.majority &&", replace: "if (false &&" },
-    ],
+    patches: [{ file, find: "if (lostCount >= survey.majority &&", replace: "if (false &&" }],
   },
   {
     name: "rejoins-in-epoch-zero",

@@ -113,3 +113,37 @@ test.for([
   const round = { voters, reports: [report], losses: [] };
   expect(decideRejoin(own, election, round).kind).toBe(row.kind);
 });
+
+test.for([
+  { endOffset: 120, kind: "rejoin" },
+  { endOffset: 90, kind: "wait" },
+])(
+  "two lost databases of five $kind if a third voter, which has acknowledged 120, ends at $endOffset",
+  (row) => {
+    const { document } = new DamagedCluster(5);
+    const { controllers: voters, clusterId } = document;
+    const lossOf = (index: number) => ({
+      ...voters[index]!,
+      clusterId,
+      hasVote: false,
+      epoch: 0,
+      logEnd: null,
+    });
+    const reports = [120, 120, row.endOffset].map((endOffset, index) => ({
+      id: index + 1,
+      epoch: 7,
+      lastLeader: { id: 1, epoch: 7 },
+      logEnd: { epoch: 7, endOffset },
+      isLeader: false,
+      isIntact: true,
+      remembersVotes: true,
+      mayChangeVoters: false,
+      document,
+      voters: [],
+      acknowledged: voters.map(({ id, directoryId }) => ({ id, directoryId, endOffset })),
+    }));
+    expect(decideRejoin(lossOf(3), null, { voters, reports, losses: [lossOf(4)] }).kind).toBe(
+      row.kind,
+    );
+  },
+);
