@@ -15,7 +15,7 @@ export interface LoggedPartition {
   readonly adding: readonly number[];
   readonly leader: number;
   readonly leaderEpoch: number;
-  /** The replicas whose brokers have lost or retired any directory since the replica last joined the ISR. */
+  /** The replicas whose brokers have lost or retired any directory since the replica last joined the ISR, or assigned it to a failed one. */
   readonly doubted: readonly number[];
 }
 
@@ -95,6 +95,8 @@ export class LoggedPartitions {
       leaderEpoch: before.leaderEpoch + (data.leader === NO_CHANGE ? 0 : 1),
       doubted: before.doubted.filter((id) => replicas.includes(id) && !isCleared(id)),
     };
+    const failed = replicas.filter((id) => this.#failed.has(directoryOf(after, id)));
+    after.doubted = [...new Set([...after.doubted, ...failed])];
     this.partitions.set(key, after);
     return { key, before, after };
   }
