@@ -194,8 +194,13 @@ export class Core {
     else if (this.peers.length > 0)
       this.eligibility.waitForVoters(this.peers, startWaitMs, this.nowMs);
     // A voter that is fetching a lost log again (it has a floor) may only seem to be the sole voter, because its log
-    // has not reached the later voter sets yet.
-    else if (soleStartWaitMs > 0 && this.voters.isInLog && this.quorumState.floor === null)
+    // has not reached the later voter sets yet. On a new disk it is an observer, although such a set has its id.
+    else if (
+      soleStartWaitMs > 0 &&
+      this.isVoter &&
+      this.voters.isInLog &&
+      this.quorumState.floor === null
+    )
       this.eligibility.waitAsSoleVoter(this.nowMs + soleStartWaitMs);
   }
 
