@@ -131,18 +131,22 @@ function refuseOneAndDropOne(world: World, broker: Broker): void {
   refuseOneListener(world, broker);
 }
 
-/** A proxy that carries all listeners looks like a crash, but only the first time. */
+/** A proxy that carries all listeners looks like a crash, but only the first time for each active controller. */
 function restartSidecarTwice(world: World, broker: Broker): void {
   const refuse = (): void => {
     for (const port of OWN_PORTS) broker.intercepted.set(port, "refused");
   };
+  const epochOfLeader = () => world.leader?.disk.election?.leaderEpoch;
+  const epoch = epochOfLeader();
   world.checker.brokerEnded(broker.id, broker.epoch);
   refuse();
   const wasRemoved = disconnect(world, broker);
   endInterception(world, broker);
   if (wasRemoved) {
     refuse();
-    restartProxy(world, broker);
+    // A leader with a skewed clock hands over once a minute, also after the faults.
+    if (disconnect(world, broker) && epochOfLeader() === epoch)
+      world.stop("live-broker-stays", `broker ${broker.id} is mistaken for crashed twice`);
     endInterception(world, broker);
   }
   broker.crash(false);
