@@ -87,8 +87,6 @@ export function controllerFileOf(written: Properties): ControllerFile {
   const properties = localProperties({
     [AUTHENTICATION_REQUIRED]: String(!isLocal),
     [ADDRESS_HEADER]: CLIENT_ADDRESS_HEADER,
-    // Kafka's default. Brokers measure their metadata lag by the age of the last record.
-    "metadata.max.idle.interval.ms": "500",
     ...Object.fromEntries(given),
     "advertised.listeners": advertised.join(),
   });

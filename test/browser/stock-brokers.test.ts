@@ -21,8 +21,6 @@ beforeAll(async () => {
     properties: {
       "broker.session.timeout.ms": "6000",
       "quorate.broker.disconnect.grace.ms": "0",
-      // The Log screen omits periodic NoOpRecords, and is compared with every record of a dump.
-      "metadata.max.idle.interval.ms": "0",
     },
   });
   const [version = TOOL_VERSION] = await usableVersions([TOOL_VERSION, ...SERVER_VERSIONS]);

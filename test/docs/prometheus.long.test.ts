@@ -50,7 +50,7 @@ ${relabelling}`;
 }
 
 test("active controllers, offline partitions and the metadata lag have Apache's values, also with one controller down", async () => {
-  const quorate = await Quorate.start();
+  const quorate = await Quorate.start({ properties: { "metadata.max.idle.interval.ms": "500" } });
   onTestFinished(() => quorate.close());
   const broker = await SimulatedBroker.start(quorate, 11);
   const topic = { topic_name: "orders", partitions_count: OFFLINE_PARTITIONS };

@@ -106,7 +106,7 @@ test("every explanation is used and has its row in the documentation", () => {
   for (const { row } of EXPLAINED) expect(rows).toContain(row);
 });
 
-test("an idle Apache quorum writes NoOpRecords, Quorate without the interval empty ones only where an update of kraft.version does", () => {
+test("an idle Apache quorum writes NoOpRecords, Quorate empty ones only where an update of kraft.version does", () => {
   expect(stepsWithNoOps(apache).length).toBeGreaterThan(10);
   expect(stepsWithNoOps(quorate, causeOffsets)).toEqual([
     "12> kafka-features upgrade --feature kraft.version=1",

@@ -175,6 +175,7 @@ export function reportOf(
           `The brokers ${listed(fencedIds)} are fenced. Start them, or remove them with kafka-cluster.sh unregister.`,
         ]
       : []),
+    ...(setsIdleInterval(files) ? [] : [GROWING_LAG]),
   ];
   const lines = [
     `Cluster      ${clusterId}, ${METADATA_FEATURE} ${isLevel(level) ? levelName(level) : level}`,
@@ -190,6 +191,12 @@ export function reportOf(
 const UNCHECKED_FILES =
   "Not all controllers were checked. Run this command on the machine of each, with its properties file.";
 const OLD_BROKERS = "Brokers of Kafka 3.9 must run 3.9.1 or later. The log does not show that.";
+const IDLE_INTERVAL = "metadata.max.idle.interval.ms";
+const GROWING_LAG = `Quorate writes no periodic NoOpRecords by default, so last-applied-record-lag-ms grows while the cluster is idle. If you alert on it, set ${IDLE_INTERVAL}=500 on all controllers.`;
+
+function setsIdleInterval(files: Files): boolean {
+  return files.size > 0 && [...files.values()].every((file) => file.has(IDLE_INTERVAL));
+}
 
 /** KAFKA-20247: a controller whose registration has timed out does not send it again. */
 function unregistered({ controllers }: Layout, view: MetadataView): string[] {

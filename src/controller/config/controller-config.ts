@@ -19,7 +19,7 @@ import { voterPrincipals } from "../properties/voter-principals.ts";
 
 /**
  * Names and defaults are Kafka's, except for the properties that begin with `quorate.`, and for the default of
- * `metadata.max.idle.interval.ms`: Cloudflare bills every write. `quorate controller` passes Kafka's default.
+ * `metadata.max.idle.interval.ms`: periodic NoOpRecords would put the brokers ahead of every backup.
  */
 export interface ControllerConfig {
   /** authorizer.class.name: whether ACLs are enforced. */

@@ -1,5 +1,5 @@
 /**
- * Apache's controllers and `quorate controller` write two idle batches a second, each with one NoOpRecord (KIP-835). This index has
+ * Apache's controllers write two idle batches a second, each with one NoOpRecord (KIP-835). This index has
  * their offsets, so that they neither slow down reads of the log nor displace the history. It is in memory, and is built again after
  * a start, which takes some seconds for the log of a week.
  */

@@ -21,8 +21,6 @@ const GIVE_UP_MS_PER_BROKER = 6000;
 const POLL_MS = 200;
 /** Longer than the interval of the periodic tasks and of the checks of broker sessions. */
 const QUIET_MS = 1500;
-/** The interval of the NoOpRecords in an idle log. */
-const IDLE_INTERVAL_MS = 500;
 
 /** Shortens the waits for expired sessions and periodic elections. The timeouts of the quorum have their defaults. */
 const PROPERTIES = {
@@ -103,14 +101,12 @@ export class LargeQuorum {
     return until(event, async () => this.#events.has(event));
   }
 
-  /** Waits until the log grows only by NoOpRecords, and all running voters have it. */
+  /** Waits until the log has stopped growing, and all running voters have it. */
   async untilQuiet(): Promise<void> {
     await until("the log stops growing", async () => {
-      const startMs = performance.now();
       const before = await this.endOffset();
       await waitMs(QUIET_MS);
-      const added = (await this.endOffset()) - before;
-      return added <= Math.ceil((performance.now() - startMs) / IDLE_INTERVAL_MS);
+      return (await this.endOffset()) === before;
     });
     if (this.side.members.every(({ pid }) => pid !== null)) await untilLevel(this.side);
   }

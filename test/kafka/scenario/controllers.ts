@@ -73,11 +73,7 @@ export async function startApacheControllers(folder: string): Promise<Controller
 export async function startQuorateControllers(): Promise<Controllers> {
   // Early fencing can split the records of a killed broker into two groups, whose order differs from Apache's.
   const properties = { ...CONTROLLER_PROPERTIES, "quorate.broker.disconnect.grace.ms": "0" };
-  // The test finds each NoOpRecord that a step has written.
-  const quorate = await Quorate.start({
-    release: "4.0",
-    properties: { ...properties, "metadata.max.idle.interval.ms": "0" },
-  });
+  const quorate = await Quorate.start({ release: "4.0", properties });
   let nextOffset = 0;
   return {
     name: "quorate",

@@ -22,6 +22,7 @@ function report(
   tail: readonly NewRecord[],
   options: Partial<CheckOptions> = {},
   laggingIds: number[] = [],
+  files = new Map<string, Map<string, string>>(),
 ) {
   const workspace = new Workspace();
   onTestFinished(() => workspace.remove());
@@ -29,7 +30,7 @@ function report(
   const replayed = replay(readKafkaDirectory(directory)!, workspace);
   const cluster = { clusterId: "it's mine", leaderId: 2, voters: VOTERS, laggingIds, replayed };
   const all = { to: "machines", bootstrapController: [], ...options } as const;
-  const { lines, isBlocked } = reportOf(cluster, new Map(), all);
+  const { lines, isBlocked } = reportOf(cluster, files, all);
   return { text: lines.join("\n"), isBlocked };
 }
 
@@ -46,6 +47,7 @@ test("dedicated controllers are replaced one at a time, the leader last", () => 
 
     Notes:
       Not all controllers were checked. Run this command on the machine of each, with its properties file.
+      Quorate writes no periodic NoOpRecords by default, so last-applied-record-lag-ms grows while the cluster is idle. If you alert on it, set metadata.max.idle.interval.ms=500 on all controllers.
 
     Route: replace the controllers one at a time. The brokers keep running.
     Guide: docs/operating/migration.md#replace-dedicated-controllers
@@ -189,6 +191,14 @@ test("dynamic configs that only Apache's controllers apply are named without the
   expect(text).toContain(
     "Quorate's controllers ignore these dynamic configs: max.connections.per.ip of all brokers, listener.name.controller.ssl.keystore.password of node 2. Put the limits and stores that they need into their properties.",
   );
+});
+
+test.each([
+  ["num.partitions", true],
+  ["metadata.max.idle.interval.ms", false],
+])("a file with %s gets the note on the metadata lag: %s", (name, hasNote) => {
+  const files = new Map([["c.properties", new Map([[name, "500"]])]]);
+  expect(report([], {}, [], files).text.includes("last-applied-record-lag-ms")).toBe(hasNote);
 });
 
 test("a voter that lags is named before the steps", () => {

@@ -58,7 +58,7 @@ export const CLUSTER_PROPERTIES = {
   "metadata.max.idle.interval.ms": {
     byDefault: 0,
     min: 0,
-    note: "With `quorate controller`, as in Kafka: `500`",
+    note: "Kafka: `500`",
     doc: "Interval at which the active controller writes a NoOpRecord. 0 disables these records. Replication does not need them, but without them [the metadata lag](../operating/metrics.md#metadata-lag) of an idle cluster grows.",
   },
   "remote.log.storage.system.enable": {

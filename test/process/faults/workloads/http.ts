@@ -40,10 +40,7 @@ interface HttpOptions {
 export function httpWorkload(options: HttpOptions): WorkloadPlan {
   return {
     // A frozen or starved controller must not cause fenced brokers, because some creations have to succeed.
-    quorum: {
-      // The check finds lost records by gaps in the offsets, and reads of the log omit periodic NoOpRecords.
-      properties: { "broker.session.timeout.ms": "600000", "metadata.max.idle.interval.ms": "0" },
-    },
+    quorum: { properties: { "broker.session.timeout.ms": "600000" } },
     create: (run) => new HttpWorkload(run, options),
   };
 }
