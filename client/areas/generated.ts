@@ -1457,8 +1457,9 @@ export class BackupsEndpoints extends Area {
 
   /**
    * Create the cluster from the uploaded snapshot. Takes the bootstrap token. Formats all
-   * controllers, with new directory ids and a higher epoch. It does not check the records of
-   * the snapshot or compare them with brokers, as `quorate restore` does. A repeated request
+   * controllers, with new directory ids and a higher epoch. It takes the snapshot as it is.
+   * Restore a backup with `quorate recover`, which also checks the records, compares them with
+   * the brokers, and raises the offsets and the epochs of the partitions. A repeated request
    * returns the same response, but no access token that was revoked.
    * @returns Restored.
    */
@@ -1472,8 +1473,8 @@ export class BackupsEndpoints extends Area {
 
   /**
    * Upload a part of the snapshot to restore. Takes the bootstrap token. Send the checkpoint
-   * file of a backup in order, in parts of at most 750 KiB. A controller that restarts loses
-   * its parts: begin again at position 0.
+   * file in order, in parts of at most 750 KiB. A controller that restarts loses its parts:
+   * begin again at position 0.
    */
   uploadPart(
     restoreId: string,

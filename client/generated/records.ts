@@ -281,4 +281,9 @@ export interface LogRecordData {
   };
   readonly REMOVE_TOPIC_POLICY_RECORD: { readonly name: string };
   readonly TOPIC_EXEMPTION_RECORD: { readonly topicId: string; readonly expirationMs: number };
+  readonly LOG_GAP_RECORD: {
+    readonly sourceEndOffset: number;
+    readonly sourceEpoch: number;
+    readonly endOffset: number;
+  };
 }

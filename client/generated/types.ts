@@ -107,6 +107,8 @@ export interface RestoreProgress {
   readonly is_authentication_required: boolean;
   /** Those that are not restored yet. */
   readonly empty_controller_ids: readonly number[];
+  /** The first epoch of the other controllers; null if all are empty. */
+  readonly first_epoch: number | null;
 }
 
 export interface RestoredCluster {
@@ -3351,8 +3353,9 @@ export interface UpdateFeaturesRequest {
 /**
  * The request body of finishRestore ("Create the cluster from the uploaded snapshot"). Takes
  * the bootstrap token. Formats all controllers, with new directory ids and a higher epoch.
- * It does not check the records of the snapshot or compare them with brokers, as `quorate
- * restore` does. A repeated request returns the same response, but no access token that was
+ * It takes the snapshot as it is. Restore a backup with `quorate recover`, which also checks
+ * the records, compares them with the brokers, and raises the offsets and the epochs of the
+ * partitions. A repeated request returns the same response, but no access token that was
  * revoked.
  */
 export interface FinishRestoreRequest {
@@ -3364,8 +3367,11 @@ export interface FinishRestoreRequest {
   readonly epoch: number;
   /** The size of the checkpoint file. */
   readonly size_bytes: number;
-  /** The highest epoch that a broker or a former controller has reached. Default: 0. */
-  readonly highest_epoch?: number | undefined;
+  /**
+   * The epoch of the records that follow the snapshot. No broker or former controller may have
+   * reached it. By default it follows from the clock.
+   */
+  readonly first_epoch?: number | undefined;
   /**
    * Whether each broker is known to have applied no record beyond end_offset. A broker with a
    * few more records is then told to truncate them. Default: false.
@@ -3386,8 +3392,8 @@ export interface FinishRestoreRequest {
 
 /**
  * The request body of uploadRestorePart ("Upload a part of the snapshot to restore"). Takes
- * the bootstrap token. Send the checkpoint file of a backup in order, in parts of at most
- * 750 KiB. A controller that restarts loses its parts: begin again at position 0.
+ * the bootstrap token. Send the checkpoint file in order, in parts of at most 750 KiB. A
+ * controller that restarts loses its parts: begin again at position 0.
  */
 export interface UploadRestorePartRequest {
   /** The first offset that the snapshot does not contain. */

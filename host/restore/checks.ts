@@ -1,5 +1,6 @@
 // The checks of the selected metadata: what new controllers cannot take over, and what would harm the brokers.
 
+import { sourceEndBefore } from "../../src/base/log-gap.ts";
 import { LISTENER_NAME } from "../../src/controller/config/membership.ts";
 import { decodeRecord } from "../../src/protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../src/protocol/record-batch.ts";
@@ -207,8 +208,10 @@ function unverified(replayed: ReplayedCopy, copies: Copies, advice: string): str
   return `Newer metadata may exist: ${readCount} of ${voterCount} voters were read, and ${brokers}. Add their directories${advice}.`;
 }
 
-function brokersAhead({ id }: ReplayedCopy, copies: Copies): string | null {
-  const ahead = copies.filter(({ end }) => compareEnds(end, id) > 0);
+function brokersAhead({ id, view }: ReplayedCopy, copies: Copies): string | null {
+  const ahead = copies.filter(
+    ({ end }) => compareEnds(end, sourceEndBefore(view.logGaps(), end) ?? id) > 0,
+  );
   const [newest] = ahead.toSorted((a, b) => compareEnds(b.end, a.end));
   if (newest === undefined) return null;
   const ids = listed(ahead.map(({ node, path }) => node?.id ?? path));

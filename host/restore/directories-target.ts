@@ -32,10 +32,16 @@ export async function newDirectories(
   controllers: Target["controllers"],
   listenerName: string,
 ) {
-  const { document: restored, epoch, accessToken } = await newRestore(source, controllers);
+  const {
+    document: restored,
+    snapshot,
+    epoch,
+    accessToken,
+  } = await newRestore(source, controllers);
   const voters = restored.controllers.map((voter) => ({ ...voter, listenerName }));
   const restore = {
     ...present(restored.restore, "a restore has an origin"),
+    sourceEnd: source.snapshot.id,
     excludesFormerVoters: true,
   } as const;
   const write = (id: number, directory: string): void => {
@@ -49,7 +55,7 @@ export async function newDirectories(
       controllers: voters,
       node: { id, directoryId },
     };
-    writeDatabase(databaseOf(processFolder(directory), id), source.snapshot, document);
+    writeDatabase(databaseOf(processFolder(directory), id), snapshot, document);
     writeMetadataDirectory(directory, document, { mayStartEmpty: false });
     makePrivate(processFolder(directory));
   };

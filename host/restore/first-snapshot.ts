@@ -16,25 +16,27 @@ export interface FirstSnapshot {
   readonly id: EpochEnd;
   readonly path: string;
   readonly sizeBytes: number;
-  /** In hexadecimal. */
+  /** The time of the last batch of the source. */
+  readonly timestampMs: number;
+  /** Of the file before it is renumbered, in hexadecimal. It identifies the restore. */
   readonly sha256: string;
 }
 
 /** Brokers may have handed out producer ids that the source does not know. Two producers with one id would lose messages. */
 const PRODUCER_ID_MARGIN = 1_000_000_000n;
 
-/** Running brokers never load this snapshot, so it and the `added` records may change only what brokers do not use. */
+/** Running brokers load this snapshot only if it is renumbered, so it and the `added` records may change only what brokers do not use. */
 export function writeFirstSnapshot(
   replayed: ReplayedCopy,
   path: string,
   added: readonly MetadataRecord[],
 ): FirstSnapshot {
-  const { store, view, id } = replayed;
-  applyBatch(store, { lastOffset: view.offset, records: [...corrections(view), ...added] });
+  const { store, view, id, timestampMs } = replayed;
+  applyBatch(store, { lastOffset: view.offset, records: [...unregistrations(view), ...added] });
   writeParts(path, encode(replayed));
   const hash = createHash("sha256");
   for (const { bytes } of fileParts(path)) hash.update(bytes);
-  return { id, path, sizeBytes: statSync(path).size, sha256: hash.digest("hex") };
+  return { id, timestampMs, path, sizeBytes: statSync(path).size, sha256: hash.digest("hex") };
 }
 
 function* encode({ store, id, timestampMs, quorumRecords, epochAt }: ReplayedCopy) {
@@ -54,13 +56,21 @@ function* encode({ store, id, timestampMs, quorumRecords, epochAt }: ReplayedCop
   }
 }
 
-function corrections(view: MetadataView): MetadataRecord[] {
+/** The registration of a former controller would block upgrades to levels that it does not support. */
+function unregistrations(view: MetadataView): MetadataRecord[] {
+  return view.controllers().map(({ controllerId }) => ({
+    type: "unregisterController",
+    version: 0,
+    data: { controllerId },
+  }));
+}
+
+/** The record to add to a snapshot that is not renumbered. */
+export function skippedProducerIds(view: MetadataView): MetadataRecord {
   const nextProducerId = view.nextProducerId() + PRODUCER_ID_MARGIN;
-  return [
-    // The registration of a former controller would block upgrades to levels that it does not support.
-    ...view.controllers().map(({ controllerId }): MetadataRecord => {
-      return { type: "unregisterController", version: 0, data: { controllerId } };
-    }),
-    { type: "producerIds", version: 0, data: { brokerId: -1, brokerEpoch: -1n, nextProducerId } },
-  ];
+  return {
+    type: "producerIds",
+    version: 0,
+    data: { brokerId: -1, brokerEpoch: -1n, nextProducerId },
+  };
 }

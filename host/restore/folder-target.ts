@@ -8,7 +8,7 @@ import type { FormatDocument } from "../../src/controller/api/format-document.ts
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/config/administrator.ts";
 import { STANDARD_AUTHORIZER } from "../../src/controller/config/controller-config.ts";
 import { sqlStores } from "../../src/controller/node-stores.ts";
-import { MAX_SOURCE_EPOCH, takeoverEpoch } from "../../src/controller/restore/takeover.ts";
+import { MAX_SOURCE_EPOCH } from "../../src/controller/restore/takeover.ts";
 import { SnapshotUpload } from "../../src/controller/snapshot-upload.ts";
 import { MAX_CONTROLLERS } from "../../workers/bindings/placement.ts";
 import { AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
@@ -26,6 +26,7 @@ import { NodeSql } from "../storage/databases/node-sql.ts";
 import { createPrivateFolder } from "../storage/secrets/private-files.ts";
 import { newSecret } from "../storage/secrets/secret-sources.ts";
 import type { FirstSnapshot } from "./first-snapshot.ts";
+import { firstEpoch, snapshotFor } from "./log-start.ts";
 import type { Source } from "./source.ts";
 import { fileParts } from "./sources/batch-file.ts";
 import { readDataFolder } from "./sources/data-folder.ts";
@@ -62,15 +63,13 @@ export function folderTarget(source: Source, options: FolderOptions, workspace: 
   const replaced =
     copies[0] && `, in place of cluster ${copies[0].clusterId} with end offset ${endOffset}`;
   const isNewer = copies[0]?.clusterId === clusterId && endOffset > snapshot.id.endOffset;
-  const loss = isNewer
-    ? `. Its ${endOffset - snapshot.id.endOffset} further records will be lost`
-    : "";
+  const loss = isNewer ? `. Its records from offset ${snapshot.id.endOffset} on will be lost` : "";
   return {
     description: `data folder ${data}${replaced ?? ""}${loss}`,
     controllers,
     async write() {
-      const { document, epoch, accessToken } = await newRestore(source, controllers, epochs);
-      const aside = await install(source, document, options);
+      const { epoch, accessToken, ...start } = await newRestore(source, controllers, epochs);
+      const aside = await install(source, start, options);
       const kept = aside === null ? "" : ` The former data is in ${aside}.`;
       const message = `Wrote all controllers with epoch ${epoch}.${kept} Start the quorum: quorate start --data ${data}`;
       return { message, accessToken };
@@ -78,19 +77,26 @@ export function folderTarget(source: Source, options: FolderOptions, workspace: 
   };
 }
 
-/** The document of new controllers, with a new token of the administrator. Their epoch is also above `replacedEpochs`. */
+interface NewStart {
+  readonly document: FormatDocument;
+  readonly snapshot: FirstSnapshot;
+}
+
+/** The document and the snapshot of new controllers, with a new token of the administrator. Their epoch is also above `replacedEpochs`. */
 export async function newRestore(
-  { clusterId, snapshot, highestEpoch, isComplete }: Source,
+  source: Source,
   controllers: Target["controllers"],
   replacedEpochs: readonly number[] = [],
-): Promise<{ document: FormatDocument; epoch: number; accessToken: string }> {
+): Promise<NewStart & { epoch: number; accessToken: string }> {
+  const { clusterId, isComplete } = source;
   const timestampMs = Date.now();
-  const epoch = takeoverEpoch(Math.max(highestEpoch, ...replacedEpochs), timestampMs);
+  const epoch = firstEpoch(source, replacedEpochs);
+  const snapshot = snapshotFor(source, epoch);
   const origin = { restoreId: snapshot.sha256, snapshotId: snapshot.id, epoch, timestampMs };
   const restore = { ...origin, ...(isComplete && { isComplete }) };
   const { token, first } = await firstAccessToken(newSecret(), clusterId, DEFAULT_ADMIN_PRINCIPAL);
   const document = restoredDocument({ clusterId, controllers, accessToken: first, restore });
-  return { document, epoch, accessToken: tokenText(token) };
+  return { document, snapshot, epoch, accessToken: tokenText(token) };
 }
 
 /** By default the ids of the former controllers, unless they were too few to survive a failure. */
@@ -106,7 +112,7 @@ function idsFor(source: Source, { controllerIds, controllers }: FolderOptions): 
 /** Returns the folder with the former controllers; null if there were none. */
 async function install(
   source: Source,
-  document: FormatDocument,
+  { document, snapshot }: NewStart,
   options: FolderOptions,
 ): Promise<string | null> {
   const { data } = options;
@@ -115,7 +121,7 @@ async function install(
   try {
     const aside = decideReplacement(data, CLUSTER_ENTRIES, (staging) => {
       for (const id of ids)
-        writeDatabase(databaseOf(singleFolder(staging), id), source.snapshot, document);
+        writeDatabase(databaseOf(singleFolder(staging), id), snapshot, document);
       writeControllerIds(staging, ids);
       recordProtection(staging, {
         ...(source.hasAcls && { "authorizer.class.name": STANDARD_AUTHORIZER }),

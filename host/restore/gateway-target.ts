@@ -2,6 +2,7 @@
 
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { showProgress } from "../output/progress.ts";
+import { firstEpoch, snapshotFor } from "./log-start.ts";
 import type { Source } from "./source.ts";
 import { fileParts } from "./sources/batch-file.ts";
 import { endpointsFor, type Target, type TargetOptions } from "./target.ts";
@@ -12,11 +13,10 @@ export async function gatewayTarget(
   options: TargetOptions,
   { backups }: QuorateClient,
 ): Promise<Target> {
-  const { sha256: restoreId, id, path, sizeBytes } = source.snapshot;
+  const restoreId = source.snapshot.sha256;
   const { value: progress } = await backups.getRestore(restoreId);
   const controllers = endpointsFor(progress.controller_ids, source, options);
   const emptyCount = progress.empty_controller_ids.length;
-  const snapshotId = { end_offset: id.endOffset, epoch: id.epoch };
   const missing = [
     source.hasAcls && !progress.has_authorizer && "authorizer.class.name",
     source.isAuthenticationRequired &&
@@ -29,6 +29,10 @@ export async function gatewayTarget(
     description: `a deployment in which ${emptyCount} of ${controllers.length} controllers are empty`,
     controllers,
     async write() {
+      // An interrupted restore continues with the snapshot that some controllers already have.
+      const epoch = progress.first_epoch ?? firstEpoch(source);
+      const { id, path, sizeBytes } = snapshotFor(source, epoch);
+      const snapshotId = { end_offset: id.endOffset, epoch: id.epoch };
       for (const { position, bytes } of emptyCount === 0 ? [] : fileParts(path)) {
         showProgress("Uploading the snapshot", position, sizeBytes);
         await backups.uploadPart(restoreId, position, {
@@ -41,7 +45,7 @@ export async function gatewayTarget(
         ...snapshotId,
         cluster_id: source.clusterId,
         size_bytes: sizeBytes,
-        highest_epoch: source.highestEpoch,
+        first_epoch: epoch,
         ...(source.isComplete && { is_complete: true }),
         controllers,
         admin_principal: options.adminPrincipal,

@@ -1,5 +1,6 @@
 // What a recovery keeps and loses, record by record as far as the copies show it.
 
+import { sourceEndBefore } from "../../src/base/log-gap.ts";
 import { decodeRecord } from "../../src/protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../src/protocol/record-batch.ts";
 import { votersIn } from "../../src/raft/membership/voter-set.ts";
@@ -72,12 +73,17 @@ function compare(copy: MetadataCopy, selected: MetadataCopy, replayed: ReplayedC
   };
 }
 
-/** Two logs are equal up to a record with the same offset and epoch. Records below the selected snapshot count as shared. */
+/**
+ * Two logs are equal up to a record with the same offset and epoch. Records below the selected snapshot count as shared,
+ * unless an earlier restore has left them out.
+ */
 function sharedEndOffset(
   copy: MetadataCopy,
   selected: MetadataCopy,
-  { epochAt }: ReplayedCopy,
+  { epochAt, view }: ReplayedCopy,
 ): number {
+  const restoredEnd = sourceEndBefore(view.logGaps(), copy.end);
+  if (restoredEnd !== null) return Math.min(restoredEnd.endOffset, copy.end.endOffset);
   const startOffset = selected.snapshot?.id.endOffset ?? 0;
   const isShared = (offset: number, epoch: number): boolean =>
     offset < startOffset || (offset < selected.end.endOffset && epochAt(offset) === epoch);

@@ -19,7 +19,7 @@ import {
   requireSupported,
   requireValidTopics,
 } from "./checks.ts";
-import { type FirstSnapshot, writeFirstSnapshot } from "./first-snapshot.ts";
+import { type FirstSnapshot, skippedProducerIds, writeFirstSnapshot } from "./first-snapshot.ts";
 import { describeSource } from "./plan-lines.ts";
 import { type ReplayedCopy, replay } from "./replay.ts";
 import { readBackupFile } from "./sources/backup-file.ts";
@@ -47,6 +47,8 @@ export interface Source {
   readonly isAuthenticationRequired: boolean;
   /** See `RestoreOrigin`. */
   readonly isComplete: boolean;
+  /** Whether the new controllers skip all numbers that the former ones may have used since the snapshot (`renumbering.ts`). */
+  readonly isRenumbered: boolean;
   readonly risks: readonly Risk[];
   /** The description for the plan. */
   readonly lines: readonly string[];
@@ -72,7 +74,11 @@ export interface SourceOptions {
   readonly commandConfig?: string | undefined;
   /** The file with the token of the bridges, which the new controllers will accept. */
   readonly bridgeTokenFile?: string | undefined;
+  /** Whether the new controllers are Apache's. */
+  readonly isExport?: boolean;
 }
+
+type SelectionOptions = SourceOptions & { readonly recovery?: Recovery };
 
 /** Selects among the copies at `paths`; those at `brokerPaths` are only compared. Throws if they cannot be used. */
 export async function readSource(
@@ -126,8 +132,9 @@ export async function selectSource(
   candidates: readonly MetadataCopy[],
   all: readonly MetadataCopy[],
   workspace: Workspace,
-  { recovery, commandConfig, bridgeTokenFile }: SourceOptions & { readonly recovery?: Recovery },
+  options: SelectionOptions,
 ): Promise<Source> {
+  const { recovery, commandConfig, bridgeTokenFile } = options;
   const { clusterId } = mostRecent(candidates);
   const other = all.find((copy) => copy.clusterId !== clusterId);
   if (other !== undefined) {
@@ -176,6 +183,7 @@ export async function selectSource(
     isAuthenticationRequired: all.some((copy) => copy.isAuthenticationRequired),
     risks,
     isComplete,
+    isRenumbered: needsRenumbering(selected, risks, options),
     lines: [
       ...describeSource(replayed, selected, copies),
       ...damaged.values(),
@@ -185,10 +193,22 @@ export async function selectSource(
     ],
   };
   // Last, because it changes the replayed state.
-  const tokens = bridgeTokenFile ? [await bridgeTokenRecord(bridgeTokenFile, replayed)] : [];
-  const snapshot = writeFirstSnapshot(replayed, workspace.newPath(), tokens);
+  const added = bridgeTokenFile ? [await bridgeTokenRecord(bridgeTokenFile, replayed)] : [];
+  if (!facts.isRenumbered) added.push(skippedProducerIds(replayed.view));
+  const snapshot = writeFirstSnapshot(replayed, workspace.newPath(), added);
   requireValidTopics(checkpointBatches(snapshot.path));
   return { ...facts, snapshot };
+}
+
+function needsRenumbering(
+  { kind }: MetadataCopy,
+  risks: readonly Risk[],
+  { recovery, isExport }: SelectionOptions,
+): boolean {
+  // Apache's controllers would send the new snapshot to brokers that are ahead, which would then delete their newer topics.
+  if (isExport) return false;
+  if (recovery !== undefined || kind === "backup") return true;
+  return risks.some(({ name }) => name === "unverified" || name === "brokers-ahead");
 }
 
 /** Replays the most recent copy, or the next one if that is damaged. `damaged` has a line for each of those. */

@@ -12,6 +12,7 @@ import { completeController, controllerTarget } from "./controller-target.ts";
 import { directoriesTarget } from "./directories-target.ts";
 import { completeFolder, type FolderOptions, folderTarget } from "./folder-target.ts";
 import { gatewayTarget } from "./gateway-target.ts";
+import { firstEpoch } from "./log-start.ts";
 import { directoryOf, type OutputOptions, outputTarget } from "./output-target.ts";
 import { type RecoveryOptions, readRemains } from "./recovery.ts";
 import { writeKafkaLog } from "./replica-storage.ts";
@@ -88,7 +89,7 @@ export async function transfer(
   const workspace = new Workspace();
   try {
     const source = await (recovery === undefined
-      ? readSource(paths, broker, workspace, options)
+      ? readSource(paths, broker, workspace, { ...options, isExport: isExport(options) })
       : readRemains({ ...recovery, paths, replaced, file }, workspace));
     for (const line of source.lines) print(line);
     const target = await openTarget(source, options, workspace);
@@ -112,6 +113,10 @@ export async function transfer(
   }
 }
 
+function isExport(options: TransferOptions): boolean {
+  return "output" in options && options.server !== "quorate";
+}
+
 /** The option has a default, which the other targets replace. */
 function dataFolderOf(options: TransferOptions): string | null {
   return "data" in options && !("client" in options || "output" in options) ? options.data : null;
@@ -125,9 +130,7 @@ function openTarget(
   if ("file" in options) return controllerTarget(source, options.file);
   if ("client" in options) return gatewayTarget(source, options, options.client);
   if ("output" in options)
-    return options.server === "quorate"
-      ? directoriesTarget(source, options)
-      : kafkaTarget(source, options);
+    return isExport(options) ? kafkaTarget(source, options) : directoriesTarget(source, options);
   return folderTarget(source, options, workspace);
 }
 
@@ -152,8 +155,13 @@ function describeTarget(source: Source, { description, controllers }: Target): s
   const lines = [
     `Target: ${description}`,
     `Voters: ${controllers.map((one) => `${one.id}@${addressOf(one)}`).join()}, with new directory ids`,
-    `Log: a snapshot of ${sizeBytes} bytes with end offset ${id.endOffset}, then epoch ${takeoverEpoch(source.highestEpoch, Date.now())} or higher`,
+    `Log: a snapshot of ${sizeBytes} bytes with end offset ${id.endOffset}, then epoch ${firstEpoch(source)} or higher`,
   ];
+  if (source.isRenumbered) {
+    lines.push(
+      "Note: All partitions continue with that epoch too, and offsets and producer ids skip those that may have been used. Make a new backup afterwards.",
+    );
+  }
   if (!controllers.every((one) => former.includes(addressOf(one)))) {
     lines.push(
       `Note: The former addresses were ${former.join()}. Brokers still connect there. Forward those addresses to the new controllers, or change controller.quorum.bootstrap.servers and restart the brokers.`,

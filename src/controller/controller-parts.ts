@@ -194,6 +194,10 @@ function observerGuard(
   return new ObserverGuard({
     allowsTruncation: config.brokerTruncationEnable,
     assignmentEndOffset: () => log.assignmentEndOffset,
+    logGaps: () =>
+      log.appliedEndOffset < log.startOffset
+        ? null
+        : log.view(log.readableEndOffset - 1, null).reader.logGaps(),
     get restore() {
       return options.origin.of(document);
     },

@@ -10,6 +10,7 @@ import { MalformedError } from "../base/malformed-error.ts";
 import { decodeFrom, encodeInto } from "./codec.ts";
 import { brokerMaintenanceRecord } from "./records/brokers.ts";
 import { forgetAnswersRecord, rememberedAnswerRecord } from "./records/idempotency.ts";
+import { logGapRecord } from "./records/log-gap.ts";
 import { operationRecord, operationTargetsRecord } from "./records/operations.ts";
 import {
   removeTopicPolicyRecord,
@@ -30,6 +31,7 @@ export const EXTENSION_RECORDS = {
   topicPolicy: { key: 11, schema: topicPolicyRecord },
   removeTopicPolicy: { key: 12, schema: removeTopicPolicyRecord },
   topicExemption: { key: 13, schema: topicExemptionRecord },
+  logGap: { key: 14, schema: logGapRecord },
 } as const;
 
 interface ExtensionType {

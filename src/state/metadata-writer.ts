@@ -197,6 +197,8 @@ const APPLIERS: Appliers = {
   removeTopicPolicy: ({ edits }, { name }) => edits.set(RowKeys.policy(name), recordRow, null),
   topicExemption: ({ edits }, { topicId, expirationMs }, record) =>
     edits.set(RowKeys.exemption(topicId), recordRow, expirationMs === 0 ? null : record),
+  logGap: ({ edits }, { endOffset }, record) =>
+    edits.set(RowKeys.logGap(Number(endOffset)), recordRow, record),
   accessToken: ({ edits }, _data, record) => putAccessToken(edits, record),
   removeAccessToken: ({ edits }, { tokenId }) => removeAccessToken(edits, tokenId),
   rememberedAnswer: ({ edits }, _data, record) => storeResponse(edits, record),

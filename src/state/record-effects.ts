@@ -38,6 +38,7 @@ const ROW_GROUPS: { readonly [N in Exclude<RecordName, "config">]: RowGroup | nu
   removeAccessToken: null,
   rememberedAnswer: null,
   forgetAnswers: null,
+  logGap: null,
   zkMigrationState: null,
   beginTransaction: null,
   endTransaction: null,

@@ -85,6 +85,11 @@ export const OWN_RECORDS_OF_EACH_TYPE: readonly ExtensionRecord[] = [
     version: 0,
     data: { topicId: PARTITION.topicId, expirationMs: 1_700_000_060_000 },
   },
+  {
+    type: "logGap",
+    version: 0,
+    data: { sourceEndOffset: 50n, sourceEpoch: 2, endOffset: 2n ** 40n },
+  },
   { type: "removeAccessToken", version: 0, data: { tokenId: "AbCdEfGhIjK_" } },
   {
     type: "rememberedAnswer",

@@ -47,9 +47,12 @@ export class ConflictFailure extends PeerFailure {
 
 const FIRST_VERSION_WITH_PRE_VOTE = 2;
 
+const EPOCH_END = v.object({ endOffset: COUNT, epoch: ID });
+
 const ORIGIN = v.object({
   restoreId: v.pipe(v.string(), v.maxLength(64)),
-  snapshotId: v.object({ endOffset: COUNT, epoch: ID }),
+  snapshotId: EPOCH_END,
+  sourceEnd: v.exactOptional(EPOCH_END),
   epoch: ID,
   timestampMs: COUNT,
   isComplete: v.exactOptional(v.literal(true)),
@@ -109,7 +112,7 @@ function requireGeneration(
   if (!mayJoin)
     throw new ConflictFailure(nodeId, {
       kind: "newer-quorum",
-      sourceEnd: origin.snapshotId,
+      sourceEnd: origin.sourceEnd ?? origin.snapshotId,
       hasHadLeader,
     });
   expected.onOrigin(origin);

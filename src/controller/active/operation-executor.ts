@@ -132,7 +132,11 @@ export class OperationExecutor {
   }
 
   #pauseReason({ epoch }: OperationState): string | null {
-    // Every restore, recovery and import skips these epochs, and every other leader has stored its own.
+    if (epoch < this.#epoch) {
+      const gaps = this.#scope.metadata.view().logGaps();
+      if (gaps.some(({ sourceEpoch }) => epoch <= sourceEpoch)) return RESTORED;
+    }
+    // An import skips these epochs, and every other leader has stored its own.
     if (this.#epoch - epoch >= EPOCH_MARGIN) return RESTORED;
     const wasApache = this.#followsApache && epoch < this.#epoch;
     return wasApache || this.#scope.apachePeers.isMixed ? MIXED : null;

@@ -52,6 +52,8 @@ export interface RestoreOrigin {
   readonly timestampMs: number;
   /** Set if each broker has reported that it has applied no record beyond the snapshot. */
   readonly isComplete?: true;
+  /** With `excludesFormerVoters`: the end of the source. If absent, `snapshotId`. */
+  readonly sourceEnd?: EpochEnd;
   /** Set for controllers on their own machines, which the former ones can reach (`generation.ts`). */
   readonly excludesFormerVoters?: true;
 }

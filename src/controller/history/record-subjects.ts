@@ -151,6 +151,7 @@ const SUBJECTS: Subjects = {
   topicPolicy: none,
   removeTopicPolicy: none,
   topicExemption: none,
+  logGap: none,
   rememberedAnswer: none,
   forgetAnswers: none,
 };

@@ -12,10 +12,10 @@ import { votersOf } from "../config/membership.ts";
 
 /** The highest epoch that can be taken over. It leaves room for a hundred million elections. */
 export const MAX_SOURCE_EPOCH = 2_000_000_000;
-/** New voters skip at least this many epochs. */
+/** An import or an export skips at least this many epochs. */
 export const EPOCH_MARGIN = 1000;
 const CLOCK_START_MS = 1_767_225_600_000;
-const MS_PER_EPOCH = 10_000;
+const MS_PER_EPOCH = 1000;
 
 /**
  * A broker that truncates its log does not read voter records at the offsets that it has truncated. This many records precede
@@ -25,13 +25,17 @@ const PADDING_RECORDS = 1000;
 /** The padding, KRaftVersion and KRaftVoters. */
 export const TAKEOVER_RECORDS = PADDING_RECORDS + 2;
 
+/** One epoch for each second since the start of 2026. It reaches `MAX_SOURCE_EPOCH` in 2089. */
+export function epochByClock(timeMs: number): number {
+  return Math.max(Math.floor((timeMs - CLOCK_START_MS) / MS_PER_EPOCH), 0);
+}
+
 /**
- * The first epoch of the new voters: 1,000 above `highestEpoch`, and at least one for every 10 s since the start of 2026. A
- * backup knows nothing of later elections and restores, so a margin alone would reuse their epochs for other records.
+ * The first epoch of voters that continue a log without renumbering it. The source knows nothing of an earlier attempt, so a
+ * margin alone would reuse the epochs of that attempt for other records.
  */
 export function takeoverEpoch(highestEpoch: number, nowMs: number): number {
-  const byClock = Math.floor((nowMs - CLOCK_START_MS) / MS_PER_EPOCH);
-  return Math.max(highestEpoch + EPOCH_MARGIN, Math.min(byClock, MAX_SOURCE_EPOCH));
+  return Math.max(highestEpoch + EPOCH_MARGIN, Math.min(epochByClock(nowMs), MAX_SOURCE_EPOCH));
 }
 
 /** The batches that follow the snapshot: `records`, padded with NoOpRecords, and then the new voters. */

@@ -8,6 +8,7 @@
  *   present state, so an old snapshot would make it delete the partitions that were assigned later.
  */
 
+import { type LogGap, sourceEndBefore } from "../../base/log-gap.ts";
 import { SeededMap } from "../../base/seeded-keys.ts";
 import type { EpochEnd, RaftLog } from "../storage/raft-log.ts";
 import type { ReplicaProgress } from "./leader-progress.ts";
@@ -27,7 +28,9 @@ interface GuardOptions {
   readonly allowsTruncation: boolean;
   /** End (exclusive) of the newest batch that may have assigned a replica to a broker. */
   readonly assignmentEndOffset: () => number;
-  /** For a restored cluster: the end of its source, and the epoch in which the log continues. */
+  /** The offsets that restores have skipped; null until the snapshot at the start of the log is loaded. */
+  readonly logGaps: () => readonly LogGap[] | null;
+  /** For a cluster that was imported without a gap: the end of its source, and the epoch in which the log continues. */
   readonly restore?:
     | { readonly snapshotId: EpochEnd; readonly epoch: number; readonly isComplete?: true }
     | undefined;
@@ -88,12 +91,17 @@ export class ObserverGuard {
 
   /**
    * Whether a broker has committed records that this log lacks. Quorate sends brokers only committed records, so any
-   * extra record counts as committed, unless the broker's high watermark (KIP-1166) proves otherwise.
+   * extra record counts as committed, unless the broker's high watermark (KIP-1166) proves otherwise. Also true while
+   * the leader cannot tell yet.
    */
   isAhead(fetch: PendingFetch, log: RaftLog, nowMs: number): boolean {
     const { fetchOffset, lastFetchedEpoch, highWatermark } = fetch;
     if (this.#options.allowsTruncation || fetchOffset === 0) return false;
-    const sourceEnd = this.#sourceEnd(lastFetchedEpoch);
+    const gaps = fetchOffset < log.startOffset ? this.#options.logGaps() : [];
+    if (gaps === null) return true;
+    const sourceEnd =
+      sourceEndBefore(gaps, { endOffset: fetchOffset, epoch: lastFetchedEpoch }) ??
+      this.#sourceEnd(lastFetchedEpoch);
     // A removed voter can have uncommitted records. It checks itself that it truncates no committed ones.
     if (fetch.isController && sourceEnd === null) return false;
     const hasProof = highWatermark !== null && highWatermark >= 0;
@@ -126,7 +134,7 @@ export class ObserverGuard {
   }
 
   /**
-   * For an epoch that a restore has cut short or skipped, the end of the restored log; null for other epochs. The log
+   * For an epoch that an import has cut short or skipped, the end of the imported log; null for other epochs. The log
    * itself forgets these epochs when it is cleaned.
    */
   #sourceEnd(epoch: number): EpochEnd | null {

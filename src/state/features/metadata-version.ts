@@ -142,6 +142,7 @@ const RECORD_VERSIONS: { readonly [N in RecordName]: Versions } = {
   topicPolicy: SINCE_ALWAYS,
   removeTopicPolicy: SINCE_ALWAYS,
   topicExemption: SINCE_ALWAYS,
+  logGap: SINCE_ALWAYS,
   rememberedAnswer: SINCE_ALWAYS,
   forgetAnswers: SINCE_ALWAYS,
   zkMigrationState: NEVER,

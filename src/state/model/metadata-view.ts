@@ -3,6 +3,7 @@
  * every batch whose last offset is at most N.
  */
 
+import type { LogGap } from "../../base/log-gap.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import type { OperationState, Target } from "./operation-state.ts";
@@ -439,6 +440,9 @@ export interface MetadataView {
 
   /** All exemptions, and all policies by name. Null as in `searchTopics`. `policies/policy-set.ts` caches them. */
   searchPolicies(): Iterable<TopicPolicy | TopicExemption | null>;
+
+  /** The offsets that restores and recoveries have skipped, ascending. All are below the start of the log. */
+  logGaps(): readonly LogGap[];
 
   /** The first producer id that is not allocated. */
   nextProducerId(): bigint;

@@ -4,6 +4,7 @@
  */
 
 import { assert } from "../../base/assert.ts";
+import type { LogGap } from "../../base/log-gap.ts";
 import { SeededMap } from "../../base/seeded-keys.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
@@ -48,6 +49,7 @@ import {
   accessTokenOf,
   aclOf,
   credentialOf,
+  logGapOf,
   operationOf,
   policyOrExemptionOf,
   quotaOf,
@@ -395,6 +397,10 @@ export class MetadataReader implements MetadataView {
   searchPolicies(): Iterable<TopicPolicy | TopicExemption | null> {
     const decode = ({ value }: Row) => policyOrExemptionOf(recordRow.decode(value));
     return this.#rows.search(KeyRanges.policies, decode);
+  }
+
+  logGaps(): readonly LogGap[] {
+    return [...this.#rows.records(KeyRanges.logGaps, logGapOf)];
   }
 
   nextProducerId(): bigint {

@@ -66,10 +66,10 @@ test("a restored backup has the topics and tokens of its source, and a new admin
   await expect(execute(file, { client })).rejects.toThrow("is damaged");
 });
 
-test("an import starts at the end of the source, 1,000 epochs above it, with new directory ids", async () => {
+test("a verified import starts at the end of the source, 1,000 epochs above it, with new directory ids", async () => {
   const { cluster, client } = emptyDeployment();
   const files = { "__cluster_metadata-0/quorum-state": '{"leaderEpoch":1000000000}' };
-  await execute(kafkaDirectory(1, { files }), { client });
+  await execute([kafkaDirectory(1, { files }), kafkaDirectory(2)], { client });
   const parts = cluster.parts(cluster.leader());
   expect(parts.log.startOffset).toBe(END.endOffset);
   expect(parts.log.batchAt(END.endOffset)).toMatchObject({
@@ -83,37 +83,43 @@ test("an import starts at the end of the source, 1,000 epochs above it, with new
   expect(new Set([...voters, ...VOTERS].map(({ directoryId }) => directoryId)).size).toBe(6);
 });
 
-test("a broker that is ahead of the source gets no snapshot, also after the restored log was cleaned", async () => {
-  const { gateway, cluster, client } = emptyDeployment({ "metadata.max.retention.bytes": "1" });
-  const { token } = await execute(kafkaDirectory(1), { client });
-  const { value: snapshot } = await clientOf(gateway, token).snapshots.create();
-  const leaderId = cluster.leader();
-  const { log, replica } = cluster.parts(leaderId);
-  cluster.run(30_000);
-  cluster.runUntil(() => log.startOffset === snapshot.end_offset, "the log is cleaned");
-  const offered = [END.endOffset, END.endOffset + 1].map((offset) => {
-    const partitions = [
-      {
-        currentLeaderEpoch: replica.epoch,
-        fetchOffset: BigInt(offset),
-        lastFetchedEpoch: END.epoch,
-      },
-    ];
-    const request = {
-      replicaState: { replicaId: 11 },
-      topics: [{ topicId: METADATA_TOPIC_ID, partitions }],
-    };
-    return cluster.callAsPeer(leaderId, "fetch", request).responses[0]?.partitions[0]?.snapshotId
-      .endOffset;
-  });
-  expect(offered).toEqual([BigInt(snapshot.end_offset), -1n]);
-});
+test.each([{ ids: [1] }, { ids: [1, 2] }])(
+  "a broker that is ahead of the voters $ids gets no snapshot, also after the restored log was cleaned",
+  async ({ ids }) => {
+    const { gateway, cluster, client } = emptyDeployment({ "metadata.max.retention.bytes": "1" });
+    const { token } = await execute(
+      ids.map((id) => kafkaDirectory(id)),
+      { client },
+    );
+    const { value: snapshot } = await clientOf(gateway, token).snapshots.create();
+    const leaderId = cluster.leader();
+    const { log, replica } = cluster.parts(leaderId);
+    cluster.run(30_000);
+    cluster.runUntil(() => log.startOffset === snapshot.end_offset, "the log is cleaned");
+    const offered = [END.endOffset, END.endOffset + 1].map((offset) => {
+      const partitions = [
+        {
+          currentLeaderEpoch: replica.epoch,
+          fetchOffset: BigInt(offset),
+          lastFetchedEpoch: END.epoch,
+        },
+      ];
+      const request = {
+        replicaState: { replicaId: 11 },
+        topics: [{ topicId: METADATA_TOPIC_ID, partitions }],
+      };
+      return cluster.callAsPeer(leaderId, "fetch", request).responses[0]?.partitions[0]?.snapshotId
+        .endOffset;
+    });
+    expect(offered).toEqual([BigInt(snapshot.end_offset), -1n]);
+  },
+);
 
 test("a broker may truncate a short tail beyond a source that all brokers have confirmed", async () => {
   const { gateway, cluster, client } = emptyDeployment();
   const finishRestore = client.backups.finishRestore.bind(client.backups);
   client.backups.finishRestore = (id, body) => finishRestore(id, { ...body, is_complete: true });
-  const { token } = await execute(kafkaDirectory(1), { client });
+  const { token } = await execute([kafkaDirectory(1), kafkaDirectory(2)], { client });
   await clientOf(gateway, token).quorum.get();
   const leaderId = cluster.leader();
   const tails = [

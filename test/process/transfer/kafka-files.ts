@@ -66,10 +66,10 @@ export function changeFile(path: string, change: (bytes: Buffer) => Uint8Array):
 }
 
 /** Executes a transfer from a single copy. Any other test may listen on the recorded ports. */
-export async function execute(path: string, options: TransferOptions) {
+export async function execute(paths: string | string[], options: TransferOptions) {
   const lines: string[] = [];
   const accept = ["unverified", "source-running"] as const;
-  const token = await transfer([path], { accept, execute: true, ...options }, (line) =>
+  const token = await transfer([paths].flat(), { accept, execute: true, ...options }, (line) =>
     lines.push(line),
   );
   return { token, lines };

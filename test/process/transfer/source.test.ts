@@ -7,7 +7,6 @@ import { requireSupported } from "../../../host/restore/checks.ts";
 import type { ReplayedCopy } from "../../../host/restore/replay.ts";
 import { readSource, type Source } from "../../../host/restore/source.ts";
 import { Workspace } from "../../../host/restore/sources/workspace.ts";
-import { takeoverEpoch } from "../../../src/controller/restore/takeover.ts";
 import { decodeRecord, type NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
 import { encodeBackupHeader } from "../../../workers/gateway/backup/backup-header.ts";
@@ -145,12 +144,13 @@ test("a transaction over several batches counts only if it has ended, and an ope
   expect(source.snapshot.id).toEqual({ ...END, endOffset: END.endOffset + 9 });
 });
 
-test("the snapshot has no former controllers, has the configs that brokers have, and skips a billion producer ids", async () => {
-  const source = await readWithTail([
+test("the snapshot of a verified import has no former controllers, has the configs that brokers have, and skips a billion producer ids", async () => {
+  const batch = [
     config("x-old", "removed.config"),
     record("producerIds", { nextProducerId: 5000n }),
     record("removeAccessToken", { tokenId: "not in Kafka's snapshot" }),
-  ]);
+  ];
+  const source = await read([kafkaDirectory(1, { tail: [batch] }), kafkaDirectory(2)]);
   const records = recordsOf(source).filter(
     ({ type }) => type === "registerController" || type === "producerIds",
   );
@@ -353,15 +353,6 @@ test("the plan names the configs that would make later changes fail", async () =
       "Note: The next change of the configs of the client metrics m is refused unless it corrects this: Invalid value 1 for interval.ms, interval must be between 100 and 3600000 (1 hour).",
     ]
   `);
-});
-
-test("a later restore of the same backup gets a higher epoch", () => {
-  const epochAt = (highest: number, day: string) => takeoverEpoch(highest, Date.parse(day));
-  expect([
-    epochAt(5, "2026-01-02"),
-    epochAt(5, "2026-01-03"),
-    epochAt(20_000, "2026-01-03"),
-  ]).toEqual([8640, 17_280, 21_000]);
 });
 
 test("a controller whose host contains a line break is refused", () => {

@@ -246,6 +246,7 @@ const EXPLAINED: Readonly<Record<string, string>> = {
   "record fenceBroker": "only logs of releases before metadata.version 3.3 hold it",
   "record unfenceBroker": "only logs of releases before metadata.version 3.3 hold it",
   "record removeAccessToken": "no simulated client revokes an access token",
+  "record logGap": "only snapshots have it",
   "record zkMigrationState": "only clusters that came from ZooKeeper have it",
 };
 

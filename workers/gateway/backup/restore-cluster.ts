@@ -8,7 +8,6 @@ import type { ControllerEndpoint } from "../../../src/controller/api/controller-
 import type { ControllerStatus } from "../../../src/controller/api/controller-status.ts";
 import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
 import type { RestoreOrigin, SnapshotPart } from "../../../src/controller/api/restore.ts";
-import { takeoverEpoch } from "../../../src/controller/restore/takeover.ts";
 import { badRequest, unavailable } from "../http/kafka-error.ts";
 import { askVoters } from "../quorum/controller-directory.ts";
 import {
@@ -30,8 +29,8 @@ type Deployment = Pick<QuorumClient, "directory" | "timers">;
 interface RestoreRequest extends Pick<RestoreOrigin, "restoreId" | "snapshotId"> {
   readonly clusterId: string;
   readonly sizeBytes: number;
-  /** The highest epoch that a controller or broker of the source is known to have reached. */
-  readonly highestEpoch: number;
+  /** The epoch of the records that follow the snapshot, unless the restore has begun with another one. */
+  readonly firstEpoch: number;
   readonly isComplete: boolean;
   readonly controllers: readonly ControllerEndpoint[];
   /** Derives the administrator's token from the new epoch; null for a restore without one. */
@@ -120,8 +119,7 @@ export async function finishRestore(
     throw badRequest(`The uploaded snapshot has more than ${sizeBytes} bytes.`);
   }
   const timestampMs = Date.now();
-  const highestEpoch = Math.max(request.highestEpoch, snapshotId.epoch);
-  const epoch = begun?.restore?.epoch ?? takeoverEpoch(highestEpoch, timestampMs);
+  const epoch = begun?.restore?.epoch ?? request.firstEpoch;
   const accessToken = (await request.firstToken?.(epoch)) ?? null;
   const { isComplete } = request;
   const restore = { restoreId, snapshotId, epoch, timestampMs, ...(isComplete && { isComplete }) };

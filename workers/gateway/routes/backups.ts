@@ -3,7 +3,7 @@
 import * as v from "valibot";
 import { tokenText } from "../../../src/controller/api/access-token-text.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/config/administrator.ts";
-import { MAX_SOURCE_EPOCH } from "../../../src/controller/restore/takeover.ts";
+import { MAX_SOURCE_EPOCH, takeoverEpoch } from "../../../src/controller/restore/takeover.ts";
 import { firstAccessToken, firstTokenSecret } from "../auth/bootstrap.ts";
 import { MAX_END_OFFSET } from "../backup/backup-header.ts";
 import { openCopy } from "../backup/controller-copy.ts";
@@ -83,7 +83,7 @@ const downloadCopy = route({
 const params = {
   restore_id: v.pipe(
     text(64),
-    v.description("Identifies the content of the snapshot: its SHA-256 in hexadecimal."),
+    v.description("Identifies the source of the restore: a SHA-256 in hexadecimal."),
   ),
 };
 const snapshotId = { end_offset: integer(1, MAX_END_OFFSET), epoch: integer(1, MAX_SOURCE_EPOCH) };
@@ -108,10 +108,11 @@ const describe = route({
   async handle(call) {
     const { quorumClient } = call;
     await authorizeCreation(quorumClient);
-    const { emptyIds } = await readProgress(quorumClient, call.params.restore_id);
+    const { emptyIds, document } = await readProgress(quorumClient, call.params.restore_id);
     return call.ok({
       controller_ids: quorumClient.directory.ids(),
       empty_controller_ids: emptyIds,
+      first_epoch: document?.restore?.epoch ?? null,
       ...(await readProtection(quorumClient)),
     });
   },
@@ -125,7 +126,7 @@ const upload = route({
   client: "backups.uploadPart",
   summary: "Upload a part of the snapshot to restore",
   description:
-    "Takes the bootstrap token. Send the checkpoint file of a backup in order, in parts of at most 750 KiB. A controller that restarts loses its parts: begin again at position 0.",
+    "Takes the bootstrap token. Send the checkpoint file in order, in parts of at most 750 KiB. A controller that restarts loses its parts: begin again at position 0.",
   noIdempotencyReason,
   params: {
     ...params,
@@ -166,19 +167,20 @@ const finish = route({
   client: "backups.finishRestore",
   summary: "Create the cluster from the uploaded snapshot",
   description:
-    "Takes the bootstrap token. Formats all controllers, with new directory ids and a higher epoch. It does not check the records of the snapshot or compare them with brokers, as `quorate restore` does. A repeated request returns the same response, but no access token that was revoked.",
+    "Takes the bootstrap token. Formats all controllers, with new directory ids and a higher epoch. It takes the snapshot as it is. Restore a backup with `quorate recover`, which also checks the records, compares them with the brokers, and raises the offsets and the epochs of the partitions. A repeated request returns the same response, but no access token that was revoked.",
   noIdempotencyReason,
   params,
   body: fields({
     cluster_id: clusterIdText,
     ...snapshotId,
     size_bytes: integer(1, MAX_SNAPSHOT_BYTES),
-    highest_epoch: v.optional(
+    first_epoch: v.optional(
       v.pipe(
-        integer(0, MAX_SOURCE_EPOCH),
-        v.description("The highest epoch that a broker or a former controller has reached."),
+        integer(1, MAX_SOURCE_EPOCH),
+        v.description(
+          "The epoch of the records that follow the snapshot. No broker or former controller may have reached it. By default it follows from the clock.",
+        ),
       ),
-      0,
     ),
     is_complete: v.optional(
       v.pipe(
@@ -196,6 +198,11 @@ const finish = route({
   async handle(call) {
     const { quorumClient, body } = call;
     await authorizeCreation(quorumClient);
+    const firstEpoch = body.first_epoch ?? takeoverEpoch(body.epoch, Date.now());
+    if (firstEpoch < body.epoch)
+      throw badRequest(
+        `Field "first_epoch" must be at least ${body.epoch}, the epoch of the snapshot.`,
+      );
     const secret = quorumClient.request.hasBootstrapToken
       ? firstTokenSecret(quorumClient.access)
       : null;
@@ -207,7 +214,7 @@ const finish = route({
       clusterId: body.cluster_id,
       snapshotId: { endOffset: body.end_offset, epoch: body.epoch },
       sizeBytes: body.size_bytes,
-      highestEpoch: body.highest_epoch,
+      firstEpoch,
       isComplete: body.is_complete,
       controllers: body.controllers,
       firstToken: secret === null ? null : async (first) => (await tokenOf(first)).first,

@@ -199,6 +199,10 @@ export const CLUSTER_SCHEMAS = {
     has_authorizer: v.boolean(),
     is_authentication_required: v.boolean(),
     empty_controller_ids: v.pipe(v.array(int), v.description("Those that are not restored yet.")),
+    first_epoch: v.pipe(
+      v.nullable(int),
+      v.description("The first epoch of the other controllers; null if all are empty."),
+    ),
   }),
   RestoredCluster: v.strictObject({
     cluster_id: v.string(),

@@ -4,6 +4,7 @@
  */
 
 import { assert } from "../../../base/assert.ts";
+import type { LogGap } from "../../../base/log-gap.ts";
 import {
   decodeRecord,
   encodeRecord,
@@ -90,6 +91,11 @@ export function operationOf(record: MetadataRecord): OperationState {
 export function policyOrExemptionOf(record: MetadataRecord): TopicPolicy | TopicExemption {
   if (record.type === "topicExemption") return record.data;
   return dataOf(record, "topicPolicy") as TopicPolicy;
+}
+
+export function logGapOf(record: MetadataRecord): LogGap {
+  const { sourceEndOffset, sourceEpoch, endOffset } = dataOf(record, "logGap");
+  return { sourceEndOffset: Number(sourceEndOffset), sourceEpoch, endOffset: Number(endOffset) };
 }
 
 export function targetsOf(record: MetadataRecord): readonly Target[] {

@@ -103,12 +103,13 @@ export const RowKeys = {
   storedResponse: (principal: string, key: string): RowKey =>
     `answer/${escapeText(principal)}/${escapeText(key)}`,
   responseExpiry: (expirationTimestampMs: number, answerKey: RowKey): RowKey =>
-    `answer-due/${timestamp(expirationTimestampMs)}/${answerKey}`,
+    `answer-due/${longDigits(expirationTimestampMs)}/${answerKey}`,
   responseSummary: "answers",
   responseTotalsOf: (principal: string): RowKey => `answers-of/${escapeText(principal)}`,
   accessTokenCount: "access-tokens",
   policy: (name: string): RowKey => `policy/named/${escapeText(name)}`,
   exemption: (topicId: Uuid): RowKey => `policy/exemption/${topicId}`,
+  logGap: (endOffset: number): RowKey => `log-gap/${longDigits(endOffset)}`,
   operation: "operation/state",
   operationTargets: (page: number): RowKey => `operation/targets/${digits(page)}`,
 } as const;
@@ -154,11 +155,12 @@ export const KeyRanges = {
   delegationTokenOwners: childrenOf("delegation-tokens-of"),
   accessTokens: childrenOf("access-token"),
   policies: childrenOf("policy"),
+  logGaps: childrenOf("log-gap"),
   operation: childrenOf("operation"),
   /** The expirations of stored responses from `fromMs` to `throughMs`, both inclusive. */
   responseExpiries: (fromMs: number, throughMs: number): KeyRange => ({
-    start: `answer-due/${timestamp(fromMs)}`,
-    end: `answer-due/${timestamp(throughMs + 1)}`,
+    start: `answer-due/${longDigits(fromMs)}`,
+    end: `answer-due/${longDigits(throughMs + 1)}`,
   }),
 } as const;
 
@@ -309,6 +311,6 @@ function digits(id: number): string {
   return SMALL_IDS[id] ?? String(id).padStart(10, "0");
 }
 
-function timestamp(ms: number): string {
-  return String(ms).padStart(16, "0");
+function longDigits(value: number): string {
+  return String(value).padStart(16, "0");
 }

@@ -5,7 +5,9 @@ import { EventCollector } from "../../../../client/sentences/events.ts";
 import { explainHistory } from "../../../../client/sentences/history.ts";
 import { operationNotes } from "../../../../host/restore/operation-notes.ts";
 import { concatBytes } from "../../../../src/base/concat-bytes.ts";
+import { renumberedBatches, renumberedId } from "../../../../src/controller/restore/renumbering.ts";
 import { takeoverEpoch } from "../../../../src/controller/restore/takeover.ts";
+import { readBatches } from "../../../../src/protocol/record-batch.ts";
 import { snapshotBatches } from "../../../../src/state/snapshots/snapshot-batches.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import { liveClient } from "../../client/live-client.ts";
@@ -122,34 +124,43 @@ test("the next active controller finishes a rebalance, also onto a broker that w
 });
 
 /** A new controller that starts from a snapshot of the given one. */
-function restored(source: Cluster): Cluster {
+function restored(source: Cluster, isRenumbered: boolean): Cluster {
   const { log, state } = source.parts(1);
   const { nowMs } = source;
-  const snapshotId = { endOffset: log.endOffset, epoch: log.lastEpoch };
-  const options = { ...snapshotId, lastTimestampMs: nowMs, nowMs, quorumRecords: [] };
+  const id = { endOffset: log.endOffset, epoch: log.lastEpoch };
+  const options = { ...id, lastTimestampMs: nowMs, nowMs, quorumRecords: [] };
   const batches = [...snapshotBatches(state, { ...options, epochAt: () => 1 })];
-  const bytes = concatBytes(batches.filter((batch) => batch !== undefined));
+  const original = concatBytes(batches.filter((batch) => batch !== undefined));
+  const epoch = isRenumbered ? id.epoch + 100 : takeoverEpoch(id.epoch, 0);
+  const snapshot = { id, timestampMs: nowMs, batches: () => readBatches(original) };
+  const bytes = isRenumbered ? concatBytes([...renumberedBatches(snapshot, epoch)]) : original;
+  const snapshotId = isRenumbered ? renumberedId(epoch) : id;
   const cluster = new Cluster({ seed: 7, controllers: 1, properties: LONG_SESSIONS });
   const origin = { restoreId: "backup", snapshotId };
-  const restore = { ...origin, epoch: takeoverEpoch(log.lastEpoch, 0), timestampMs: nowMs };
+  const restore = { ...origin, epoch, timestampMs: nowMs };
   cluster.api(1, { kind: "upload-snapshot", part: { ...origin, position: 0, bytes } });
   cluster.api(1, { kind: "format", document: { ...cluster.document, restore }, usesUpload: true });
   return cluster;
 }
 
-test("a restored operation starts no move until it is resumed, and then survives a restart", () => {
-  const moving = new MovingCluster(times(3, [11]));
-  moving.assign(times(3, [12]), ONE_AT_A_TIME);
-  expect(operationNotes(moving.view)).toEqual([expect.stringMatching(/^An operation is in progr/)]);
-  moving.cluster = restored(moving.cluster);
-  moving.catchUp();
-  expect(moving.status.pauseReason).toMatch(/^The metadata was restored/);
-  expect([moving.replicas(), moving.throttles]).toEqual([[[12], [11], [11]], {}]);
-  moving.change({ what: "resume" });
-  moving.cluster.start(1);
-  moving.catchUp();
-  expect([moving.replicas(), operationNotes(moving.view)]).toEqual([times(3, [12]), []]);
-});
+test.each(["a restored", "an imported"])(
+  "%s operation starts no move until it is resumed, and then survives a restart",
+  (kind) => {
+    const moving = new MovingCluster(times(3, [11]));
+    moving.assign(times(3, [12]), ONE_AT_A_TIME);
+    expect(operationNotes(moving.view)).toEqual([
+      expect.stringMatching(/^An operation is in progr/),
+    ]);
+    moving.cluster = restored(moving.cluster, kind === "a restored");
+    moving.catchUp();
+    expect(moving.status.pauseReason).toMatch(/^The metadata was restored/);
+    expect([moving.replicas(), moving.throttles]).toEqual([[[12], [11], [11]], {}]);
+    moving.change({ what: "resume" });
+    moving.cluster.start(1);
+    moving.catchUp();
+    expect([moving.replicas(), operationNotes(moving.view)]).toEqual([times(3, [12]), []]);
+  },
+);
 
 test("with an Apache voter an operation pauses and can be cancelled, and none resumes or starts", () => {
   const cluster = new StandIns();

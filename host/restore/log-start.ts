@@ -1,0 +1,47 @@
+// The epoch and the snapshot with which the log of new Quorate controllers starts.
+
+import { statSync } from "node:fs";
+import {
+  renumberedBatches,
+  renumberedEpoch,
+  renumberedId,
+  type SourceSnapshot,
+} from "../../src/controller/restore/renumbering.ts";
+import { MAX_SOURCE_EPOCH, takeoverEpoch } from "../../src/controller/restore/takeover.ts";
+import { showProgress } from "../output/progress.ts";
+import type { FirstSnapshot } from "./first-snapshot.ts";
+import type { Source } from "./source.ts";
+import { checkpointBatches, writeParts } from "./sources/batch-file.ts";
+
+/** The first epoch, which is also above `replacedEpochs`. Throws if it would leave no room for elections. */
+export function firstEpoch(source: Source, replacedEpochs: readonly number[] = []): number {
+  const nowMs = Date.now();
+  const highestEpoch = Math.max(source.highestEpoch, ...replacedEpochs);
+  const epoch = source.isRenumbered
+    ? renumberedEpoch(opened(source.snapshot), highestEpoch, nowMs)
+    : takeoverEpoch(highestEpoch, nowMs);
+  if (epoch <= MAX_SOURCE_EPOCH) return epoch;
+  throw new Error(
+    `Unsupported first epoch ${epoch}. Allowed: at most ${MAX_SOURCE_EPOCH}. It follows from the epochs of the sources and from the clock of this machine, which shows ${new Date(nowMs).toISOString()}.`,
+  );
+}
+
+/** The snapshot that precedes the first epoch. A renumbered one is written beside that of the source. */
+export function snapshotFor({ snapshot, isRenumbered }: Source, epoch: number): FirstSnapshot {
+  if (!isRenumbered) return snapshot;
+  const path = `${snapshot.path}.${epoch}`;
+  function* parts() {
+    let position = 0;
+    for (const bytes of renumberedBatches(opened(snapshot), epoch)) {
+      showProgress("Raising the epochs", position, snapshot.sizeBytes);
+      position += bytes.length;
+      yield { bytes };
+    }
+  }
+  writeParts(path, parts());
+  return { ...snapshot, id: renumberedId(epoch), path, sizeBytes: statSync(path).size };
+}
+
+function opened({ id, timestampMs, path }: FirstSnapshot): SourceSnapshot {
+  return { id, timestampMs, batches: () => checkpointBatches(path) };
+}

@@ -1,0 +1,24 @@
+/** The offsets that a restore or a recovery has skipped, because the lost quorum may have used them. */
+
+export interface LogGap {
+  /** End (exclusive) of the records that the restore has kept. */
+  readonly sourceEndOffset: number;
+  /** The epoch of the last of those records. */
+  readonly sourceEpoch: number;
+  /** The offset at which the log continues. */
+  readonly endOffset: number;
+}
+
+/**
+ * For a copy of the log that ends before a gap, in the epoch of its source or a later one: the end of that source. The copy has
+ * lost records unless it has the same epoch and is not longer. Null for other copies. `gaps` are ascending.
+ */
+export function sourceEndBefore(
+  gaps: readonly LogGap[],
+  copyEnd: { readonly endOffset: number; readonly epoch: number },
+): { readonly endOffset: number; readonly epoch: number } | null {
+  const gap = gaps.findLast(
+    ({ sourceEpoch, endOffset }) => copyEnd.epoch >= sourceEpoch && copyEnd.endOffset < endOffset,
+  );
+  return gap === undefined ? null : { endOffset: gap.sourceEndOffset, epoch: gap.sourceEpoch };
+}
