@@ -130,7 +130,7 @@ quorate snapshot create
 quorate snapshot download --to snapshots
 quorate backup metadata.backup
 quorate restore metadata.backup --data restored --execute
-quorate recover /var/lib/kafka/broker-11 --config controller.properties
+quorate recover metadata.backup broker-11 --config controller.properties
 quorate migrate check controller.properties --bootstrap-controller kafka-1:9093
 quorate migrate revert controller.properties --execute
 quorate migrate import /var/lib/kafka/controller-1 --output controllers

@@ -33,7 +33,9 @@ export function addTransferCommands(program: Command): void {
   );
   addRecoverCommand(program);
   withReplaceableTarget(program.command("restore"))
-    .description("create a new quorum from a backup; a dry run without --execute")
+    .description(
+      "create a new quorum from a backup alone (after a failure, use `recover`); a dry run without --execute",
+    )
     .argument("<file>", "the backup");
 }
 
@@ -77,7 +79,7 @@ function addRecoverCommand(program: Command): void {
     )
     .argument(
       "[sources...]",
-      "everything that survives: directories of controllers and brokers, URLs of running controllers, and backups; existing data at the target is included",
+      "everything that survives: directories of controllers, all log directories of brokers, URLs of running controllers, and backups; existing data at the target is included",
     )
     .addOption(
       config.conflicts(["data", "output", "url", "controllers", "controllerIds", "kafkaPort"]),
@@ -112,7 +114,7 @@ function withBrokers(command: Command): Command {
   return command
     .option(
       "--broker <folder>",
-      "log directory of a broker, to check that it has no newer metadata than the source; repeatable",
+      "log directory of a broker, to check that the source lacks none of its metadata and partitions; repeatable",
       (path: string, before: string[] = []) => [...before, path],
     )
     .action(runTransfer);

@@ -15,9 +15,11 @@ import { RowKeys } from "../../src/state/table/rows/row-key.ts";
 import { isHost } from "../../workers/gateway/quorum/create-cluster.ts";
 import { listed } from "../output/table.ts";
 import { compareWithBrokers, type FollowerCopy } from "./broker-offsets.ts";
+import { lostMessages } from "./losses/lost-messages.ts";
 import { isListening } from "./quorum-probe.ts";
 import type { ReplayedCopy } from "./replay.ts";
 import { RISK_NAMES, type RiskName } from "./risk-names.ts";
+import type { LogDirectory } from "./sources/log-directory.ts";
 import { compareEnds, type MetadataCopy } from "./sources/metadata-copy.ts";
 
 export interface Risk {
@@ -143,20 +145,26 @@ function withSharedListenerFirst<T extends { readonly endpoints: readonly Endpoi
 }
 
 /**
- * Compares the selected metadata with all `copies`, and connects to the addresses of its controllers. If it is the copy of a
- * follower and no other copies verify it, asks the brokers. `isComplete` if all of those confirm it.
+ * Compares the selected metadata with all `copies` and `directories`, and connects to the addresses of its controllers. If it is the copy of a
+ * follower and no other copies verify it, asks the brokers. `isComplete` if all of those confirm it. `lines` name the messages at risk.
  */
 export async function findRisks(
   replayed: ReplayedCopy,
   copies: Copies,
+  directories: readonly LogDirectory[],
   {
     recovery,
     follower,
   }: { readonly recovery?: Recovered | undefined; readonly follower?: FollowerCopy | undefined },
-): Promise<{ readonly risks: Risk[]; readonly isComplete: boolean }> {
+): Promise<{ readonly risks: Risk[]; readonly isComplete: boolean; readonly lines: string[] }> {
   // First, because the response of a broker is final only after the controllers have stopped.
   const running = await sourceRunning(replayed, recovery?.runningIds ?? []);
-  const ofCopies = unverified(replayed, copies, recovery ? "" : ", those of brokers with --broker");
+  const ofCopies = unverified(
+    replayed,
+    copies,
+    directories,
+    recovery ? "" : ", those of brokers with --broker",
+  );
   const { unreadBrokerIds } = coverageOf(replayed, copies);
   const asked =
     follower !== undefined && ofCopies !== null && unreadBrokerIds.length > 0
@@ -164,24 +172,29 @@ export async function findRisks(
       : null;
   const found = (name: RiskName) =>
     recovery?.risks.find((risk) => risk.name === name)?.message ?? null;
+  const doubt = asked === null ? ofCopies : asked.unverified;
+  const ahead = recovery
+    ? found("brokers-ahead")
+    : (brokersAhead(replayed, copies) ?? asked?.ahead ?? null);
+  const isOutdated = (ahead ?? found("committed-loss")) !== null;
+  const mayBeNewer = (id: number): boolean =>
+    isOutdated || (doubt !== null && unreadBrokerIds.includes(id));
+  const { lines, risk: dataLoss } = lostMessages(replayed.view, directories, mayBeNewer);
   const messages: Record<RiskName, string | null> = {
-    unverified: asked === null ? ofCopies : asked.unverified,
-    "brokers-ahead": recovery
-      ? found("brokers-ahead")
-      : (brokersAhead(replayed, copies) ?? asked?.ahead ?? null),
+    unverified: doubt,
+    "brokers-ahead": ahead,
     "committed-loss": found("committed-loss"),
-    "data-loss": dataLoss(replayed, copies),
+    "data-loss": dataLoss,
     "source-running": running,
-    // Depends on the target.
-    unprotected: null,
+    // The target can add another.
+    unprotected: found("unprotected"),
     listener: otherListener(replayed),
   };
   const risks = RISK_NAMES.flatMap((name) => {
     const message = messages[name];
     return message === null ? [] : [{ name, message }];
   });
-  const isComplete = asked !== null && (messages.unverified ?? messages["brokers-ahead"]) === null;
-  return { risks, isComplete };
+  return { risks, isComplete: asked !== null && (doubt ?? ahead) === null, lines };
 }
 
 /** How many of the voters were read, and which registered brokers were not. */
@@ -199,13 +212,22 @@ export function coverageOf(replayed: ReplayedCopy, copies: Copies) {
 }
 
 /** A majority of the voters has every committed record. The brokers have every record that has had an effect on messages. */
-function unverified(replayed: ReplayedCopy, copies: Copies, advice: string): string | null {
+function unverified(
+  replayed: ReplayedCopy,
+  copies: Copies,
+  directories: readonly LogDirectory[],
+  advice: string,
+): string | null {
   const { voterCount, readCount, unreadBrokerIds: unread } = coverageOf(replayed, copies);
   if (2 * readCount > voterCount) return null;
   if (replayed.view.brokers().length > 0 && unread.length === 0) return null;
+  const start = `Newer metadata may exist: ${readCount} of ${voterCount} voters were read, and`;
+  const absent = unread.filter((id) => !directories.some(({ node }) => node.id === id));
+  if (unread.length > 0 && absent.length === 0)
+    return `${start} the directories of brokers ${listed(unread)} have no complete metadata log. Add their metadata.log.dir if it still exists.`;
   const brokers =
-    unread.length === 0 ? "no broker is registered" : `brokers ${listed(unread)} were not compared`;
-  return `Newer metadata may exist: ${readCount} of ${voterCount} voters were read, and ${brokers}. Add their directories${advice}.`;
+    absent.length === 0 ? "no broker is registered" : `brokers ${listed(absent)} were not compared`;
+  return `${start} ${brokers}. Add their directories${advice}.`;
 }
 
 function brokersAhead({ id, view }: ReplayedCopy, copies: Copies): string | null {
@@ -216,18 +238,6 @@ function brokersAhead({ id, view }: ReplayedCopy, copies: Copies): string | null
   if (newest === undefined) return null;
   const ids = listed(ahead.map(({ node, path }) => node?.id ?? path));
   return `Brokers ${ids} have newer metadata and cannot follow the new controllers. To keep it, use ${newest.path} as a source of quorate recover.`;
-}
-
-function dataLoss({ view }: ReplayedCopy, copies: Copies): string | null {
-  const lost = copies.flatMap(({ node, partitions = [] }) =>
-    partitions
-      .filter(
-        ({ topicId, index }) => !view.partition(topicId, index)?.replicas.includes(node?.id ?? -1),
-      )
-      .map(({ name }) => `${name} on broker ${node?.id}`),
-  );
-  if (lost.length === 0) return null;
-  return `The metadata lacks replicas that brokers store and would discard: ${listed(lost)}.`;
 }
 
 /** A running minority that was read commits nothing more. */

@@ -8,12 +8,14 @@ import { tableLines } from "../output/table.ts";
 import { configNotes, invalidConfigs } from "./config-notes.ts";
 import { operationNotes } from "./operation-notes.ts";
 import type { ReplayedCopy } from "./replay.ts";
+import { type LogDirectory, rootOf } from "./sources/log-directory.ts";
 import type { MetadataCopy } from "./sources/metadata-copy.ts";
 
 export function describeSource(
   replayed: ReplayedCopy,
   selected: MetadataCopy,
   copies: readonly MetadataCopy[],
+  directories: readonly LogDirectory[],
 ): string[] {
   const { view, id } = replayed;
   const rows = copies.map((copy) => {
@@ -21,6 +23,9 @@ export function describeSource(
     const use = copy === selected ? "selected" : "compared";
     return [use, node?.id ?? "-", end.endOffset, end.epoch, highestEpoch, path];
   });
+  const withLog = new Set(copies.map(({ path }) => rootOf(path)));
+  for (const { node, path } of directories)
+    if (!withLog.has(path)) rows.push(["partitions only", node.id, "-", "-", "-", path]);
   const notes = new Set(copies.flatMap((copy) => copy.notes ?? []));
   for (const note of [...configNotes(view), ...operationNotes(view)]) notes.add(note);
   for (const { sentence } of invalidConfigs(replayed)) notes.add(sentence);

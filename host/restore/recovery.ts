@@ -10,11 +10,13 @@ import type { ControllerFile } from "../controller/controller-file.ts";
 import { explain } from "../output/explain.ts";
 import { isHostRunning } from "../storage/data/data-lock.ts";
 import { formerControllers } from "./checks.ts";
-import { assessLosses } from "./losses.ts";
+import { lostExtensions } from "./losses/lost-extensions.ts";
+import { lostRecords } from "./losses/lost-records.ts";
 import { requireLostMajority, workingQuorum } from "./quorum-probe.ts";
 import { type Recovery, readCopies, type Source, selectSource, unlessDamaged } from "./source.ts";
 import { readDataFolder } from "./sources/data-folder.ts";
 import { readKafkaDirectory } from "./sources/kafka-directory.ts";
+import { readLogDirectories } from "./sources/log-directory.ts";
 import type { MetadataCopy } from "./sources/metadata-copy.ts";
 import { confirmedLeader, isUrl, readRunningControllers } from "./sources/running-controllers.ts";
 import type { Workspace } from "./sources/workspace.ts";
@@ -53,9 +55,11 @@ export async function readRemains(remains: Remains, workspace: Workspace): Promi
   }
   const errors = found.flatMap((one) => one.errors);
   const all = withoutRepeats(found.flatMap(({ copies }) => copies));
+  const directories = readLogDirectories(remains.paths);
   if (all.length === 0) {
     await requireLostMajority([], file);
     const place = replaced === null ? [] : [`${replaced} has no log.`];
+    if (directories.length > 0) place.push("No directory has a usable metadata log.");
     const advice =
       "Pass every surviving source as an argument: directories of controllers or brokers, URLs of running controllers, and backups.";
     throw new Error([...errors, ...place, advice].join(" "));
@@ -75,10 +79,17 @@ export async function readRemains(remains: Remains, workspace: Workspace): Promi
         (voter) => endpointOn(listenerName, voter) ?? voter.endpoints.slice(0, 1),
       );
       await requireLostMajority(voters, file, selected.clusterId);
-      return assessLosses(selected, replayed, copies);
+      const losses = [
+        lostRecords(selected, replayed, copies),
+        lostExtensions(selected, replayed.view, copies, workspace),
+      ];
+      return {
+        lines: losses.flatMap(({ lines }) => lines),
+        risks: losses.flatMap(({ risks }) => risks),
+      };
     },
   };
-  return await selectSource(candidates, all, workspace, { recovery });
+  return await selectSource(candidates, all, workspace, { recovery, directories });
 }
 
 function readReplaced(folder: string, workspace: Workspace): Found {

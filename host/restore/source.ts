@@ -20,12 +20,14 @@ import {
   requireValidTopics,
 } from "./checks.ts";
 import { type FirstSnapshot, skippedProducerIds, writeFirstSnapshot } from "./first-snapshot.ts";
+import { withExtensions } from "./losses/lost-extensions.ts";
 import { describeSource } from "./plan-lines.ts";
 import { type ReplayedCopy, replay } from "./replay.ts";
 import { readBackupFile } from "./sources/backup-file.ts";
 import { checkpointBatches, DamagedFileError } from "./sources/batch-file.ts";
 import { readDataFolder, readQuarantined } from "./sources/data-folder.ts";
 import { readKafkaDirectory } from "./sources/kafka-directory.ts";
+import { isLogDirectory, type LogDirectory, readLogDirectories } from "./sources/log-directory.ts";
 import { compareEnds, type MetadataCopy } from "./sources/metadata-copy.ts";
 import { isUrl, readFollower } from "./sources/running-controllers.ts";
 import type { Workspace } from "./sources/workspace.ts";
@@ -34,7 +36,7 @@ import type { Workspace } from "./sources/workspace.ts";
 export interface Source {
   readonly clusterId: string;
   readonly snapshot: FirstSnapshot;
-  /** The highest epoch in any copy. */
+  /** The highest epoch in any copy, and in the folder of any partition. */
   readonly highestEpoch: number;
   /** The former controllers, by id. */
   readonly controllers: readonly ControllerEndpoint[];
@@ -78,7 +80,11 @@ export interface SourceOptions {
   readonly isExport?: boolean;
 }
 
-type SelectionOptions = SourceOptions & { readonly recovery?: Recovery };
+interface SelectionOptions extends SourceOptions {
+  /** The log directories among the sources, also those without a metadata log. */
+  readonly directories: readonly LogDirectory[];
+  readonly recovery?: Recovery;
+}
 
 /** Selects among the copies at `paths`; those at `brokerPaths` are only compared. Throws if they cannot be used. */
 export async function readSource(
@@ -103,7 +109,11 @@ export async function readSource(
   const candidates = found
     .flatMap(({ copies }) => copies)
     .map((copy) => ({ ...copy, notes: [...(copy.notes ?? []), ...errors] }));
-  if (candidates.length === 0) throw new Error(errors.join("\n"));
+  if (candidates.length === 0)
+    throw new Error(
+      errors.join("\n") ||
+        `No source has ${METADATA_FOLDER}. Pass the metadata.log.dir of a node, or a backup.`,
+    );
   const compared = brokerPaths.flatMap((path) => {
     const {
       copies,
@@ -114,7 +124,9 @@ export async function readSource(
       throw new Error(`${error} To continue without comparing it, leave it out.`);
     return copies;
   });
-  return await selectSource(candidates, [...candidates, ...compared], workspace, options);
+  const directories = readLogDirectories([...paths, ...brokerPaths]);
+  const all = [...candidates, ...compared];
+  return await selectSource(candidates, all, workspace, { ...options, directories });
 }
 
 /** The result of `read`, or the reason why the copy at `path` is not used. */
@@ -134,20 +146,17 @@ export async function selectSource(
   workspace: Workspace,
   options: SelectionOptions,
 ): Promise<Source> {
-  const { recovery, commandConfig, bridgeTokenFile } = options;
+  const { directories, recovery, commandConfig, bridgeTokenFile } = options;
   const { clusterId } = mostRecent(candidates);
-  const other = all.find((copy) => copy.clusterId !== clusterId);
+  const other = [...all, ...directories].find((copy) => copy.clusterId !== clusterId);
   if (other !== undefined) {
     throw new Error(
       `${other.path} belongs to cluster ${other.clusterId}, not to ${clusterId}. All sources must belong to the same cluster.`,
     );
   }
-  const highestEpoch = Math.max(...all.map((copy) => copy.highestEpoch));
-  if (highestEpoch > MAX_SOURCE_EPOCH) {
-    throw new Error(`Unsupported epoch ${highestEpoch}. Allowed: at most ${MAX_SOURCE_EPOCH}.`);
-  }
+  const highestEpoch = highestEpochOf(all, directories);
   const { selected, damaged, ...intact } = replayIntact(candidates, workspace);
-  const { used, replayed } = withAccessTokens(selected, all, workspace) ?? {
+  const { used, replayed } = withExtensions(selected, all, workspace, recovery !== undefined) ?? {
     used: selected,
     ...intact,
   };
@@ -162,7 +171,7 @@ export async function selectSource(
   const losses = await recovery?.assess(used, replayed, copies);
   const notes = (recovery?.notes ?? []).map((note) => `Note: ${note}`);
   const [acl] = replayed.view.acls();
-  const { risks, isComplete } = await findRisks(replayed, copies, {
+  const { risks, isComplete, lines } = await findRisks(replayed, copies, directories, {
     recovery: recovery && losses && { ...recovery, ...losses },
     follower: selected.isOfFollower ? { copy: selected, commandConfig } : undefined,
   });
@@ -185,11 +194,12 @@ export async function selectSource(
     isComplete,
     isRenumbered: needsRenumbering(selected, risks, options),
     lines: [
-      ...describeSource(replayed, selected, copies),
+      ...describeSource(replayed, selected, copies, directories),
       ...damaged.values(),
       ...notes,
       ...(isComplete ? ["Verified: no broker has applied a record that the copy lacks."] : []),
       ...(losses?.lines ?? []),
+      ...lines,
     ],
   };
   // Last, because it changes the replayed state.
@@ -198,6 +208,19 @@ export async function selectSource(
   const snapshot = writeFirstSnapshot(replayed, workspace.newPath(), added);
   requireValidTopics(checkpointBatches(snapshot.path));
   return { ...facts, snapshot };
+}
+
+/** Throws if no higher epoch is left. */
+function highestEpochOf(
+  copies: readonly MetadataCopy[],
+  directories: readonly LogDirectory[],
+): number {
+  let highest = Math.max(...copies.map((copy) => copy.highestEpoch));
+  for (const { epochs } of directories.flatMap(({ replicas }) => replicas))
+    highest = Math.max(highest, epochs.at(-1)?.epoch ?? 0);
+  if (highest > MAX_SOURCE_EPOCH)
+    throw new Error(`Unsupported epoch ${highest}. Allowed: at most ${MAX_SOURCE_EPOCH}.`);
+  return highest;
 }
 
 function needsRenumbering(
@@ -235,35 +258,6 @@ function replayIntact(
   }
 }
 
-/**
- * Kafka's snapshots omit access tokens. Replays the log of a broker on top of an earlier copy of a controller or a backup; null
- * if it continues none.
- */
-function withAccessTokens(
-  selected: MetadataCopy,
-  copies: readonly MetadataCopy[],
-  workspace: Workspace,
-): { used: MetadataCopy; replayed: ReplayedCopy } | null {
-  const { snapshot, batchesAfter } = selected;
-  if (snapshot === null || batchesAfter === undefined) return null;
-  const bases = copies.filter(
-    ({ kind, end }) => kind !== "kafka" && compareEnds(end, selected.end) < 0,
-  );
-  for (const base of bases.toSorted((a, b) => compareEnds(b.end, a.end))) {
-    const batches = function* () {
-      yield* base.batches();
-      yield* batchesAfter(base.end);
-    };
-    const used = { ...selected, kind: base.kind, snapshot: base.snapshot, batches };
-    try {
-      return { used, replayed: replay(used, workspace) };
-    } catch {
-      // The broker's own snapshot has everything else, and the plan names the loss.
-    }
-  }
-  return null;
-}
-
 function mostRecent(copies: readonly MetadataCopy[]): MetadataCopy {
   return copies.reduce((best, copy) => (isBetter(copy, best) ? copy : best));
 }
@@ -274,7 +268,7 @@ function isBetter(copy: MetadataCopy, other: MetadataCopy): boolean {
   return order > 0 || (order === 0 && other.kind === "kafka" && copy.kind !== "kafka");
 }
 
-/** The copies in a directory of Kafka, a folder of Quorate or a backup. Throws if there is none. */
+/** The copies in a directory of Kafka, a folder of Quorate or a backup; none in a log directory without a metadata log. Throws for any other path. */
 export function readCopies(path: string, workspace: Workspace): MetadataCopy[] {
   const stats = statSync(path, { throwIfNoEntry: false });
   if (stats === undefined) throw new Error(`${path} does not exist.`);
@@ -288,8 +282,9 @@ export function readCopies(path: string, workspace: Workspace): MetadataCopy[] {
     );
   const { copies, errors } = readDataFolder(path, workspace);
   if (copies.length > 0) return copies.map((one) => ({ ...one, notes: errors }));
+  if (errors.length === 0 && isLogDirectory(path)) return [];
   throw new Error(
     errors[0] ??
-      `${path} has neither ${METADATA_FOLDER} nor the data of a Quorate cluster. Pass the log directory of each node as a separate argument.`,
+      `${path} has neither the meta.properties of a Kafka node nor the data of a Quorate cluster. Pass each log directory as a separate argument.`,
   );
 }

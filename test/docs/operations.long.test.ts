@@ -95,7 +95,7 @@ async function checkProxy(
   socket.terminate();
 }
 
-test("every command for a service on one machine works, and the messages in the backup survive all of them", async () => {
+test("every command for a service on one machine works, and the messages and a topic that the backup lacks survive all of them", async () => {
   const machine = await newMachine();
   const { root, shell, steps, run } = machine;
   await run("Run a service on one machine");
@@ -109,11 +109,11 @@ test("every command for a service on one machine works, and the messages in the 
   await run("Back up to a file");
   await checkProxy(machine, clusterId);
   await session.createTopic("after-the-backup", { partitions: 1, replicationFactor: 1 });
-  await broker.stop();
-  await run("Restore a service on one machine");
-  await broker.start();
-  await broker.waitRunning();
-  await expect.poll(() => session.listTopics()).toEqual(["orders"]);
+  await expect.poll(() => session.listTopics()).toContain("after-the-backup");
+  await shell.run(`BROKERS=localhost; rm -r ${root}/var/lib/quorate/single/storage`);
+  await run("Recover");
+  await run("Recover a service on one machine");
+  expect(await shell.run("quorate topic list")).toContain("after-the-backup");
   await run("Move a service on one machine");
   await run("Repair a service on one machine");
   await expect.poll(() => shell.run("quorate status"), SOON).toMatch(/^2 +\w+ +\d+ +0 /m);

@@ -3,6 +3,10 @@
 
 useradd() { :; }
 
+chown() { :; }
+
+ssh() (eval "$2")
+
 journalctl() { cat "$MACHINE/journal"; }
 
 unit_setting() { sed -n "s/^$1=-\?//p" "$MACHINE/etc/systemd/system/quorate.service"; }

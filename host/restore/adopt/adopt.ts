@@ -18,6 +18,7 @@ import type { Peers } from "../preflight/connection-findings.ts";
 import { type ReplayedCopy, replay } from "../replay.ts";
 import { storageOf, writeQuorateLog } from "../replica-storage.ts";
 import { readKafkaDirectory } from "../sources/kafka-directory.ts";
+import { readLogDirectories } from "../sources/log-directory.ts";
 import type { MetadataCopy } from "../sources/metadata-copy.ts";
 import { QUORUM_STATE } from "../sources/quorum-state.ts";
 import { Workspace } from "../sources/workspace.ts";
@@ -74,7 +75,7 @@ function readApacheController(file: ControllerFile, workspace: Workspace) {
   const election = electionOf(copy);
   const { kept, replayed, omission } = replayLongest(copy, workspace);
   const isBroker = replayed.view.brokers().some(({ brokerId }) => brokerId === node.nodeId);
-  if (isBroker || copy.partitions?.length) {
+  if (isBroker || readLogDirectories([directory])[0]?.replicas.length) {
     throw new Error(
       `${directory} belongs to a broker or a combined node, and only a dedicated controller can be adopted. Run \`quorate migrate check\` for the route of this cluster.`,
     );

@@ -1,22 +1,21 @@
 // Reads the metadata directory of an Apache Kafka controller or broker. Changes nothing in it.
 
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
-import { ZERO_UUID } from "../../../src/base/uuid.ts";
+import { basename, join } from "node:path";
 import type { Batch } from "../../../src/protocol/record-batch.ts";
 import type { EpochEnd } from "../../../src/raft/storage/raft-log.ts";
-import { parseProperties } from "../../../src/state/java/java-properties.ts";
 import { isMetadataDirectory, METADATA_FOLDER } from "../../storage/data/metadata-directory.ts";
 import { checkpointBatches, DamagedFileError, fileBatches } from "./batch-file.ts";
-import type { Checkpoint, MetadataCopy, StoredPartition } from "./metadata-copy.ts";
+import { type EpochStart, readEpochStarts, readIdentity, rootOf } from "./log-directory.ts";
+import type { Checkpoint, MetadataCopy } from "./metadata-copy.ts";
 import { QUORUM_STATE, readQuorumState, readStaticVoterIds } from "./quorum-state.ts";
 
 /** `path` is `__cluster_metadata-0` or its parent; null if it is neither. Throws for missing and damaged files. */
 export function readKafkaDirectory(path: string): MetadataCopy | null {
-  const root = basename(resolve(path)) === METADATA_FOLDER ? dirname(resolve(path)) : path;
+  const root = rootOf(path);
   const folder = join(root, METADATA_FOLDER);
   if (!existsSync(folder) || isMetadataDirectory(root)) return null;
-  const identity = readIdentity(join(root, "meta.properties"));
+  const identity = readIdentity(root);
   const names = readdirSync(folder).sort();
   const snapshots = snapshotsIn(folder, names);
   const snapshot = snapshots.at(-1) ?? null;
@@ -25,7 +24,7 @@ export function readKafkaDirectory(path: string): MetadataCopy | null {
   const first = all.findLastIndex((name) => Number.parseInt(name, 10) <= start.endOffset);
   const segments = all.slice(Math.max(first, 0)).map((name) => join(folder, name));
   const { end, storedEndOffset, notes } = scanLog(segments, start);
-  const epochs = epochStarts(join(folder, "leader-epoch-checkpoint"));
+  const epochs = readEpochStarts(folder);
   const missing = missingPart({ names, epochs, storedEndOffset, endOffset: end.endOffset });
   if (missing !== null) {
     notes.push(
@@ -47,7 +46,6 @@ export function readKafkaDirectory(path: string): MetadataCopy | null {
     whole: () => ({ ...copy, ...wholeLog(paths, snapshots, end) }),
     election: readQuorumState(folder),
     staticVoterIds: readStaticVoterIds(folder),
-    partitions: storedPartitions(root),
     notes,
   };
   return copy;
@@ -63,22 +61,6 @@ function wholeLog(
   const snapshot = snapshots.find(({ id }) => baseOffset > 0 && id.endOffset >= baseOffset) ?? null;
   const startOffset = snapshot?.id.endOffset ?? 0;
   return { snapshot, batches: () => batchesBetween(segments, startOffset, end.endOffset) };
-}
-
-function readIdentity(path: string): Pick<MetadataCopy, "clusterId" | "node"> {
-  const properties = readProperties(path);
-  const clusterId = properties.get("cluster.id");
-  // A broker that came from ZooKeeper keeps version 0 of this file.
-  const id = Number(properties.get("node.id") ?? properties.get("broker.id"));
-  if (clusterId === undefined || !Number.isInteger(id)) {
-    throw new Error(`Cannot read cluster.id and node.id from ${path}. Copy that file too.`);
-  }
-  return { clusterId, node: { id, directoryId: properties.get("directory.id") ?? ZERO_UUID } };
-}
-
-/** Empty if the file does not exist. */
-function readProperties(path: string): Map<string, string> {
-  return parseProperties(existsSync(path) ? readFileSync(path, "latin1") : "");
 }
 
 /** Oldest first. The checkpoint at offset 0 does not count: the first leader has copied it to the log. */
@@ -115,7 +97,7 @@ function scanLog(segments: readonly string[], start: EpochEnd) {
 
 interface LogTraces {
   readonly names: readonly string[];
-  readonly epochs: readonly { readonly epoch: number; readonly startOffset: number }[];
+  readonly epochs: readonly EpochStart[];
   readonly storedEndOffset: number;
   readonly endOffset: number;
 }
@@ -135,15 +117,6 @@ function missingPart({ names, epochs, storedEndOffset, endOffset }: LogTraces): 
     return Number(digits) > endOffset || (Number(digits) === endOffset && lacksSegment);
   });
   return trace === undefined ? null : `it lacks the records that belong to ${trace}`;
-}
-
-/** The entries of a leader-epoch-checkpoint, oldest first. Kafka rebuilds that file, so it may be missing. */
-function epochStarts(path: string): LogTraces["epochs"] {
-  const text = existsSync(path) ? readFileSync(path, "latin1") : "";
-  return [...text.matchAll(/^(\d+) (\d+)\r?$/gm)].map(([, epoch, offset]) => ({
-    epoch: Number(epoch),
-    startOffset: Number(offset),
-  }));
 }
 
 function endAfter(batch: Batch, end: EpochEnd, path: string): EpochEnd {
@@ -191,13 +164,4 @@ function storedEpoch(path: string, notes: string[]): number {
   const epoch = /"leaderEpoch" *: *(\d+)/.exec(readFileSync(path, "utf8"))?.[1];
   if (epoch === undefined) notes.push(`${path} is ignored: it has no leaderEpoch.`);
   return Number(epoch ?? 0);
-}
-
-function storedPartitions(root: string): StoredPartition[] {
-  return readdirSync(root).flatMap((name) => {
-    const index = /-(\d+)$/.exec(name)?.[1];
-    if (index === undefined || name === METADATA_FOLDER) return [];
-    const topicId = readProperties(join(root, name, "partition.metadata")).get("topic_id");
-    return topicId === undefined ? [] : [{ name, topicId, index: Number(index) }];
-  });
 }

@@ -6,14 +6,6 @@ import type { ReplicaKey } from "../../../src/raft/membership/voter-set.ts";
 import type { ElectionState } from "../../../src/raft/storage/election-store.ts";
 import type { EpochEnd } from "../../../src/raft/storage/raft-log.ts";
 
-/** A partition whose messages a broker stores. */
-export interface StoredPartition {
-  /** The name of its folder, such as orders-0. */
-  readonly name: string;
-  readonly topicId: string;
-  readonly index: number;
-}
-
 /** A snapshot of a copy. */
 export interface Checkpoint {
   readonly id: EpochEnd;
@@ -54,7 +46,6 @@ export interface MetadataCopy {
   readonly isOfFollower?: boolean;
   /** Whether the controller ran while it was read. */
   readonly isRunning?: boolean;
-  readonly partitions?: readonly StoredPartition[];
   /** Whether the HTTP API of the source required access tokens. */
   readonly isAuthenticationRequired?: boolean;
   /** Remarks for the plan. */

@@ -189,6 +189,8 @@ export class ClientSession {
       readonly transactions: number;
       readonly messagesPerTransaction: number;
       readonly abortEvery?: number;
+      /** Keeps the producer for the next call with this transactional id. */
+      readonly staysOpen?: boolean;
       readonly client?: Readonly<Record<string, string>>;
     },
     timeoutMs?: number,

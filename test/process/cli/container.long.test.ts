@@ -1,13 +1,14 @@
 /** `quorate container` without a container: first starts, lost directories and readiness, in static and dynamic quorums. */
 
-import { rmSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { containerHealth } from "../../../host/controller/container/health.ts";
 import { freePorts } from "../../../host/ports.ts";
 import { HostedController } from "../../harness/controllers.ts";
-import { testFolder } from "../../support/command.ts";
+import { quorate, testFolder } from "../../support/command.ts";
+import { runQuorate } from "../../support/recovery.ts";
 
 const PATIENT = { timeout: 180_000, interval: 250 };
 
@@ -117,6 +118,35 @@ test.each(["static", "dynamic"])(
     expect(await first.health()).toEqual(waiting);
   },
 );
+
+test("after the loss of all volumes, a waiting controller is recovered and adds the others", async () => {
+  const all = await newContainers("dynamic", 3);
+  const [first] = all as [Container];
+  const succeed = async (...args: string[]): Promise<void> => {
+    const { status, output } = await runQuorate(...args);
+    expect(status, output).toBe(0);
+  };
+  for (const one of all) one.run();
+  await expectReady(all);
+  const client = new QuorateClient({ url: first.baseUrl });
+  await client.accessTokens.create({ principal: "User:kept" });
+  const backup = join(testFolder(), "backup");
+  await succeed("backup", backup, "--url", first.baseUrl);
+  await Promise.all(all.map((one) => one.loseDirectory()));
+  for (const one of all) one.run("--new-cluster", "false");
+  for (const one of all)
+    await expect.poll(() => one.health(), PATIENT).toMatchObject({ isAlive: true, isReady: false });
+
+  const config = join(testFolder(), "properties");
+  const printed = quorate(["container", "--print-properties"], { env: first.variables });
+  writeFileSync(config, printed.stdout);
+  const accept = ["--accept", "source-running", "--accept", "unverified"];
+  await succeed("recover", backup, "--config", config, ...accept, "--execute");
+  for (const id of ["2", "3"]) await succeed("voter", "add", id, "--url", first.baseUrl);
+  await expectReady(all);
+  const tokens = await client.accessTokens.list().all();
+  expect(tokens.map(({ principal }) => principal)).toContain("User:kept");
+});
 
 test("the only voter starts a cluster, unless new clusters are forbidden", async () => {
   const [only] = (await newContainers("dynamic", 1)) as [Container];

@@ -2,6 +2,7 @@
 
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { QuorateClient } from "../../../client/quorate-client.ts";
 import { type TransferOptions, transfer } from "../../../host/restore/transfer.ts";
 import {
   encodeControlRecord,
@@ -73,4 +74,19 @@ export async function execute(paths: string | string[], options: TransferOptions
     lines.push(line),
   );
   return { token, lines };
+}
+
+/** The lines and the error of a dry run, by default of a recovery. It accepts the same risks as `execute`. */
+export async function planOf(
+  paths: readonly string[],
+  options: Pick<TransferOptions, "broker" | "recovery"> = {
+    recovery: { clientOf: (url) => new QuorateClient({ url }) },
+  },
+) {
+  const lines: string[] = [];
+  const all = { data: testFolder(), accept: ["unverified", "source-running"], ...options } as const;
+  const error = await transfer(paths, all, (line) => lines.push(line)).catch(
+    (cause: Error) => cause.message,
+  );
+  return { lines, error };
 }

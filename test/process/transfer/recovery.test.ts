@@ -1,16 +1,13 @@
 /** What `quorate recover` selects, what its plan says, and how it reads a running survivor. */
 
-import { join } from "node:path";
 import { expect, test } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { type TransferOptions, transfer } from "../../../host/restore/transfer.ts";
 import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
-import { encodeBackupHeader } from "../../../workers/gateway/backup/backup-header.ts";
 import { quorate, testFolder } from "../../support/command.ts";
 import { liveClient } from "../../unit/client/live-client.ts";
 import { BOOTSTRAP_TOKEN, LiveGateway } from "../../unit/gateway/live-gateway.ts";
-import { recordedBytes } from "../../unit/state/recorded-log.ts";
-import { CHECKPOINT, CLUSTER_ID, END, execute, kafkaDirectory } from "./kafka-files.ts";
+import { END, execute, kafkaDirectory } from "./kafka-files.ts";
 
 const URL = "https://former.example.com";
 const { endOffset: N } = END;
@@ -78,34 +75,6 @@ test("a broker that is ahead of an earlier recovery stops the next one, until on
   expect((await recover([broker], { data, use: "other" })).error).toBe(
     "Invalid --use: other is not one of the sources, or has no metadata log.",
   );
-});
-
-test("a broker's log is replayed on a backup that it continues, because its own snapshot has no access tokens", async () => {
-  const checkpoint = recordedBytes("457.checkpoint.jsonl");
-  const files = { [CHECKPOINT]: checkpoint };
-  const broker = kafkaDirectory(11, { files, tail: [[config]] });
-  const backupAt = (epoch: number): string => {
-    const fields = {
-      cluster_id: CLUSTER_ID,
-      end_offset: 457,
-      epoch,
-      size_bytes: checkpoint.length,
-    };
-    const header = encodeBackupHeader({
-      ...fields,
-      timestamp_ms: 1,
-      is_authentication_required: true,
-    });
-    return join(
-      kafkaDirectory(1, { files: { backup: Buffer.concat([header, checkpoint]) } }),
-      "backup",
-    );
-  };
-  const loss =
-    "Lost: access tokens and topic policies from before offset 457, which a broker's snapshot omits.";
-  expect((await recover([broker, backupAt(1)])).lines).not.toContain(loss);
-  const diverged = await recover([broker, backupAt(0)]);
-  expect(diverged.lines).toContain(loss);
 });
 
 test("a gateway gives the log of its survivor with the uncommitted change, but not while the quorum works", async () => {

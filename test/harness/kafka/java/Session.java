@@ -51,6 +51,7 @@ public final class Session {
     private final String brokers;
     private final String controllers;
     private final Map<Long, Thread> jobs = new ConcurrentHashMap<>();
+    private final Map<String, KafkaProducer<String, String>> openProducers = new ConcurrentHashMap<>();
     private Admin brokerAdmin;
     private Admin controllerAdmin;
     private volatile Traffic traffic;
@@ -239,11 +240,16 @@ public final class Session {
         int perTransaction = command.get("messagesPerTransaction").asInt();
         int abortEvery = command.path("abortEvery").asInt();
         Properties config = producerConfig(command);
-        config.put("transactional.id", command.get("transactionalId").asText());
+        String id = command.get("transactionalId").asText();
+        config.put("transactional.id", id);
         var committed = new TreeSet<Integer>();
         int aborted = 0;
-        try (var producer = new KafkaProducer<String, String>(config)) {
-            producer.initTransactions();
+        var open = openProducers.remove(id);
+        var producer = open == null ? new KafkaProducer<String, String>(config) : open;
+        try {
+            if (open == null) {
+                producer.initTransactions();
+            }
             for (int n = 0; n < command.get("transactions").asInt(); n++) {
                 producer.beginTransaction();
                 var indices = new TreeSet<Integer>();
@@ -261,6 +267,12 @@ public final class Session {
                     producer.commitTransaction();
                     committed.addAll(indices);
                 }
+            }
+        } finally {
+            if (command.path("staysOpen").asBoolean()) {
+                openProducers.put(id, producer);
+            } else {
+                producer.close();
             }
         }
         ranges(answer.putArray("committed"), committed);

@@ -1,13 +1,13 @@
 // What a recovery keeps and loses, record by record as far as the copies show it.
 
-import { sourceEndBefore } from "../../src/base/log-gap.ts";
-import { decodeRecord } from "../../src/protocol/metadata-record.ts";
-import { type Batch, readRecords } from "../../src/protocol/record-batch.ts";
-import { votersIn } from "../../src/raft/membership/voter-set.ts";
-import { listed } from "../output/table.ts";
-import { coverageOf, type Risk } from "./checks.ts";
-import type { ReplayedCopy } from "./replay.ts";
-import type { MetadataCopy } from "./sources/metadata-copy.ts";
+import { sourceEndBefore } from "../../../src/base/log-gap.ts";
+import { decodeRecord } from "../../../src/protocol/metadata-record.ts";
+import { type Batch, readRecords } from "../../../src/protocol/record-batch.ts";
+import { votersIn } from "../../../src/raft/membership/voter-set.ts";
+import { listed } from "../../output/table.ts";
+import { coverageOf, type Risk } from "../checks.ts";
+import type { ReplayedCopy } from "../replay.ts";
+import type { MetadataCopy } from "../sources/metadata-copy.ts";
 
 /** A copy beside the selected one. */
 interface Comparison {
@@ -23,7 +23,7 @@ interface Comparison {
 const BOOKKEEPING = /^(noOp|rememberedAnswer|forgetAnswers|\w+Transaction)$/;
 
 /** The lines for the plan, and a risk for each kind of copy with committed records that `selected` lacks. */
-export function assessLosses(
+export function lostRecords(
   selected: MetadataCopy,
   replayed: ReplayedCopy,
   copies: readonly MetadataCopy[],
@@ -35,12 +35,6 @@ export function assessLosses(
     ...comparisons.flatMap(droppedLines),
     unreadLine(selected, replayed, copies, ahead.length > 0),
   ];
-  if (selected.kind === "kafka" && selected.snapshot !== null) {
-    const offset = selected.snapshot.id.endOffset;
-    lines.push(
-      `Lost: access tokens and topic policies from before offset ${offset}, which a broker's snapshot omits.`,
-    );
-  }
   const risk = (name: Risk["name"], isBroker: boolean, consequence: string): Risk[] => {
     const found = ahead.filter((one) => one.isBroker === isBroker);
     const [first] = found.toSorted((a, b) => b.committedEndOffset - a.committedEndOffset);
@@ -135,7 +129,7 @@ function unreadLine(
   const brokers =
     unreadBrokerIds.length === 0
       ? `No broker has ${hasLoss ? "another" : "such a change"}.`
-      : `Brokers ${listed(unreadBrokerIds)} may have such changes, and would then get no metadata.`;
+      : `No metadata log of brokers ${listed(unreadBrokerIds)} was read. A broker whose log has such a change would get no metadata.`;
   return `Lost: any change that was committed from offset ${end.endOffset} on, after ${time}. ${read} ${brokers}`;
 }
 

@@ -1,0 +1,104 @@
+// The snapshots that Kafka writes omit Quorate's extension records, such as access tokens and topic policies. Gets them from
+// another copy if the logs connect, and otherwise names what is lost.
+
+import { complete } from "../../../src/base/steps.ts";
+import { isExtensionRecord } from "../../../src/protocol/extension-record.ts";
+import { decodeRecord } from "../../../src/protocol/metadata-record.ts";
+import { readRecords } from "../../../src/protocol/record-batch.ts";
+import type { MetadataView } from "../../../src/state/model/metadata-view.ts";
+import { readingPolicies } from "../../../src/state/policies/policy-set.ts";
+import { listed } from "../../output/table.ts";
+import type { Risk } from "../checks.ts";
+import { type ReplayedCopy, replay } from "../replay.ts";
+import { compareEnds, type MetadataCopy } from "../sources/metadata-copy.ts";
+import type { Workspace } from "../sources/workspace.ts";
+
+interface Replayed {
+  readonly used: MetadataCopy;
+  readonly replayed: ReplayedCopy;
+}
+
+/**
+ * Replays the log of a broker on top of an earlier copy of a controller or a backup, or else from its own oldest record on. Null
+ * if its newest snapshot is as good.
+ */
+export function withExtensions(
+  selected: MetadataCopy,
+  copies: readonly MetadataCopy[],
+  workspace: Workspace,
+  isRecovery: boolean,
+): Replayed | null {
+  const { batchesAfter, whole } = selected;
+  if (batchesAfter === undefined || !omitsExtensions(selected)) return null;
+  const continued = earlierCopies(selected, copies).map((base) => ({
+    ...selected,
+    kind: base.kind,
+    snapshot: base.snapshot,
+    *batches() {
+      yield* base.batches();
+      yield* batchesAfter(base.end);
+    },
+  }));
+  // The log of an import comes from Apache's controllers, so a longer replay would only prolong the outage.
+  return firstComplete(isRecovery && whole ? [...continued, whole()] : continued, workspace);
+}
+
+/** The lines for the plan, and a risk if another copy has topic policies that the `view` of `used` lacks. */
+export function lostExtensions(
+  used: MetadataCopy,
+  view: MetadataView,
+  copies: readonly MetadataCopy[],
+  workspace: Workspace,
+): { readonly lines: string[]; readonly risks: Risk[] } {
+  if (!omitsExtensions(used)) return { lines: [], risks: [] };
+  const earlier = firstComplete(earlierCopies(used, copies), workspace);
+  const range = `${earlier === null ? "before" : `between offset ${earlier.used.end.endOffset} and`} offset ${used.snapshot?.id.endOffset}`;
+  const lines = [
+    `Lost: any access token or topic policy that was set ${range}. The snapshot of a broker omits them, and no other source reaches its log.`,
+  ];
+  if (earlier === null) return { lines, risks: [] };
+  const { path } = earlier.used;
+  const principals = [...earlier.replayed.view.accessTokens()]
+    .filter(({ tokenId }) => view.accessToken(tokenId) === null)
+    .map(({ principal }) => principal);
+  if (principals.length > 0)
+    lines.push(`Lost: the access tokens of ${listed(principals)}, which ${path} has.`);
+  const kept = new Set(policyNames(view));
+  const lost = policyNames(earlier.replayed.view).filter((name) => !kept.has(name));
+  if (lost.length === 0) return { lines, risks: [] };
+  const message = `The selected copy lacks topic policies that ${path} has: ${lost.join(", ")}. Set them again after the recovery.`;
+  return { lines, risks: [{ name: "unprotected", message }] };
+}
+
+/** A broker also stores the snapshots that it has fetched from Quorate, and those omit nothing. */
+function omitsExtensions({ kind, snapshot }: MetadataCopy): boolean {
+  if (kind !== "kafka" || snapshot === null) return false;
+  for (const batch of snapshot.batches()) {
+    const records = batch.control ? [] : readRecords(batch);
+    if (records.some(({ value }) => isExtensionRecord(decodeRecord(value)))) return false;
+  }
+  return true;
+}
+
+/** The copies of Quorate that do not end after `selected`, newest first. */
+function earlierCopies(selected: MetadataCopy, copies: readonly MetadataCopy[]): MetadataCopy[] {
+  return copies
+    .filter(({ kind, end }) => kind !== "kafka" && compareEnds(end, selected.end) <= 0)
+    .sort((a, b) => compareEnds(b.end, a.end));
+}
+
+/** The first of the copies that has all extension records and can be replayed. */
+function firstComplete(copies: readonly MetadataCopy[], workspace: Workspace): Replayed | null {
+  for (const used of copies) {
+    try {
+      if (!omitsExtensions(used)) return { used, replayed: replay(used, workspace) };
+    } catch {
+      // The selected copy has everything else, and the plan names the loss.
+    }
+  }
+  return null;
+}
+
+function policyNames(view: MetadataView): string[] {
+  return complete(readingPolicies(view)).policies.map(({ name }) => name);
+}

@@ -1,0 +1,129 @@
+// Compares the partition folders of the brokers with the selected metadata, and names the messages that brokers would discard.
+
+import type { MetadataView, PartitionState } from "../../../src/state/model/metadata-view.ts";
+import { listed } from "../../output/table.ts";
+import type { LogDirectory, StoredReplica } from "../sources/log-directory.ts";
+
+/** A replica that may be elected, although `best` has messages from `fromOffset` on that it lacks. */
+interface Lag {
+  readonly brokerId: number;
+  readonly role: string;
+  readonly fromOffset: number;
+  readonly best: StoredReplica;
+}
+
+/**
+ * A line of the plan for each loss, and the message of the risk `data-loss`; null without a loss. `mayBeNewer` says whether a
+ * broker may have acted on newer metadata than `view`.
+ */
+export function lostMessages(
+  view: MetadataView,
+  directories: readonly LogDirectory[],
+  mayBeNewer: (brokerId: number) => boolean,
+): { readonly lines: string[]; readonly risk: string | null } {
+  const replicas = directories.flatMap((directory) => directory.replicas);
+  const strays = replicas.filter(
+    ({ topicId, index, brokerId }) => !view.partition(topicId, index)?.replicas.includes(brokerId),
+  );
+  const readIds = new Set(
+    directories.filter((one) => one.hasCheckpoints).map(({ node }) => node.directoryId),
+  );
+  const partitions = Map.groupBy(replicas, ({ topicId, index }) => `${topicId}-${index}`);
+  const lags = [...partitions.values()].flatMap((stored) => {
+    // With current metadata the ISR is right, and the offsets differ only because running brokers were read at different times.
+    const [best] = stored.filter(({ brokerId }) => mayBeNewer(brokerId)).sort(newestFirst);
+    return best === undefined ? [] : lagsBehind(best, stored, view, readIds);
+  });
+  const sentences = [
+    strays.length > 0 &&
+      `The metadata lacks replicas that brokers store and would discard: ${listed(strays.map(placeOf))}.`,
+    lags.length > 0 &&
+      `A replica that is behind can lead, and the others would then truncate: ${listed(lags.map(({ best }) => nameOf(best)))}.`,
+  ].filter((sentence) => sentence !== false);
+  const advice = "See docs/operating/backup.md#messages-at-risk.";
+  return {
+    lines: [
+      ...new Set(strays.map((replica) => strayLine(replica, view))),
+      ...lags.map(lagLine),
+      ...unreadLines(view, directories, readIds, mayBeNewer),
+    ],
+    risk: sentences.length === 0 ? null : [...sentences, advice].join(" "),
+  };
+}
+
+function nameOf({ topicName, index }: StoredReplica): string {
+  return `${topicName}-${index}`;
+}
+
+function placeOf(replica: StoredReplica): string {
+  return `${nameOf(replica)} on broker ${replica.brokerId}`;
+}
+
+function strayLine(replica: StoredReplica, view: MetadataView): string {
+  const { topicId, topicName, index } = replica;
+  const partition = view.partition(topicId, index);
+  if (partition !== null)
+    return `Moved replica: ${placeOf(replica)}. The metadata assigns it to brokers ${listed(partition.replicas)}.`;
+  if (view.topicById(topicId) !== null) return `Unknown partition: ${nameOf(replica)}.`;
+  const isNameTaken = view.topicByName(topicName) !== null;
+  return `Unknown topic: ${topicName}.${isNameTaken ? " The metadata has another topic of that name." : ""}`;
+}
+
+function lagLine({ brokerId, role, fromOffset, best }: Lag): string {
+  return `Replica behind: ${nameOf(best)} on broker ${brokerId}, ${role}, may lack offsets ${fromOffset} to ${best.endOffset - 1}, which broker ${best.brokerId} has.`;
+}
+
+/** By the epoch of the last message, and then by length: the longer log of a former leader can end with messages that were never committed. */
+function newestFirst(a: StoredReplica, b: StoredReplica): number {
+  const lastEpoch = ({ epochs, endOffset }: StoredReplica) =>
+    epochs.findLast(({ startOffset }) => startOffset < endOffset)?.epoch ?? -1;
+  return lastEpoch(b) - lastEpoch(a) || b.endOffset - a.endOffset;
+}
+
+function lagsBehind(
+  best: StoredReplica,
+  stored: readonly StoredReplica[],
+  view: MetadataView,
+  readIds: ReadonlySet<string>,
+): Lag[] {
+  const partition = view.partition(best.topicId, best.index);
+  if (partition === null) return [];
+  return partition.replicas.flatMap((brokerId, position) => {
+    const role = electableRole(partition, brokerId);
+    const replica = stored.find((one) => one.brokerId === brokerId);
+    const isRead = replica !== undefined || readIds.has(partition.directories[position] ?? "");
+    if (role === null || !isRead) return [];
+    const fromOffset = replica === undefined ? 0 : sharedEndOffset(replica, best);
+    return fromOffset < best.endOffset ? [{ brokerId, role, fromOffset, best }] : [];
+  });
+}
+
+/** Null if no clean election chooses the broker. */
+function electableRole({ leader, isr, elr }: PartitionState, brokerId: number): string | null {
+  if (leader === brokerId) return "the leader";
+  if (isr.includes(brokerId)) return "in the ISR";
+  return elr.includes(brokerId) ? "an eligible leader" : null;
+}
+
+/** A replica has no message of an epoch that it does not know, however long its log is (KIP-101). */
+function sharedEndOffset({ epochs, endOffset }: StoredReplica, best: StoredReplica): number {
+  const last = epochs.at(-1);
+  const unknown = last && best.epochs.find(({ epoch }) => epoch > last.epoch);
+  return Math.min(endOffset, unknown?.startOffset ?? endOffset);
+}
+
+/** The risk `unverified` names the brokers of which no directory was passed. */
+function unreadLines(
+  view: MetadataView,
+  directories: readonly LogDirectory[],
+  readIds: ReadonlySet<string>,
+  mayBeNewer: (brokerId: number) => boolean,
+): string[] {
+  const brokerIds = [...new Set(directories.map(({ node }) => node.id))].filter(
+    (id) => mayBeNewer(id) && view.broker(id)?.logDirs.some((one) => !readIds.has(one)),
+  );
+  if (brokerIds.length === 0) return [];
+  return [
+    `Note: Not all partitions of brokers ${listed(brokerIds)} were compared. Pass each of their log.dirs that still exists, with its checkpoint files.`,
+  ];
+}
