@@ -11,6 +11,7 @@ import { withFencingRules } from "./fencing/fencing-plan.ts";
 import { withParking } from "./parking/parking-plan.ts";
 import { pick } from "./pick.ts";
 import { drawBasePlan, type Plan } from "./plan.ts";
+import { withRestores } from "./restore/restore-plan.ts";
 import { drawSnapshotLimits } from "./snapshot-limits.ts";
 import { withStaticQuorum, withVoterChanges } from "./voters/voter-plan.ts";
 
@@ -42,6 +43,7 @@ const FEATURES = {
   voterChanges: { percent: 20, needsPeers: true, add: withVoterChanges },
   doubleFault: { percent: 8, needsPeers: true, add: withDoubleFault },
   parking: { percent: 15, add: withParking },
+  restores: { percent: 20, add: withRestores },
 } satisfies Record<string, Feature>;
 
 export type FeatureName = keyof typeof FEATURES;

@@ -43,6 +43,7 @@ test("no feature removes another one, or the work limits, from a plan", () => {
     voterChanges: { startsStatic: true },
     doubleFault: expect.any(Object),
     parkIdleMs: expect.any(Number),
+    restores: expect.any(Array),
   });
 });
 

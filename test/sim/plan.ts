@@ -102,6 +102,8 @@ export interface Plan {
   readonly usesSql?: boolean;
   /** Follows the other faults. */
   readonly doubleFault?: DoubleFault;
+  /** After all other phases, the controllers are lost once for each entry, and restored from this source. */
+  readonly restores?: readonly ("backup" | "broker")[];
   /** The voters are those of controller.quorum.voters, and each controller is formatted alone. */
   readonly isStatic?: boolean;
   /** Absent when the voters are fixed. Otherwise each controller is formatted alone. */

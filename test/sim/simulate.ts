@@ -1,9 +1,11 @@
 /**
- * Runs one plan: a fault phase, a recovery phase in which the quorum must settle, and a final check of the remaining state.
+ * Runs one plan: a fault phase, a recovery phase in which the quorum must settle, and a check of the remaining state.
+ * Some plans then lose all controllers, and restore them.
  */
 
 import { runDoubleFault } from "./damage/double-fault-phase.ts";
 import { LONGEST_FAULTY_MS, type Plan } from "./plan.ts";
+import { runRestores } from "./restore/restore-phase.ts";
 import type { Counts } from "./tool/coverage.ts";
 import { everyInvariant } from "./world/every-invariant.ts";
 import { finalWorld } from "./world/final-world.ts";
@@ -47,6 +49,7 @@ export function simulate(plan: Plan, builds: Builds, options: RunOptions = {}): 
       runRecovery(world);
       const end = finalWorld(world);
       for (const invariant of invariants) invariant.onEnd?.(end);
+      runRestores(world);
     }
   } catch (error) {
     // An output that cannot be decoded throws here; this is a failure too.

@@ -5,6 +5,7 @@
 
 import { METADATA_TOPIC, METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
 import { ApplyingLog, type LogView } from "../../../src/controller/metadata/applying-log.ts";
+import type { SourceSnapshot } from "../../../src/controller/restore/renumbering.ts";
 import type { RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
 import { readBatches } from "../../../src/protocol/record-batch.ts";
 import { Snapshots } from "../../../src/raft/storage/snapshots.ts";
@@ -12,6 +13,7 @@ import type { MetadataView } from "../../../src/state/model/metadata-view.ts";
 import { MemoryLog } from "../../support/memory-log.ts";
 import { MemorySnapshotStore } from "../../support/memory-snapshot-store.ts";
 import { MemoryVersionedStore } from "../../support/memory-versioned-store.ts";
+import { snapshotOf } from "../restore/source-snapshot.ts";
 import { entryOf } from "../storage/indexed-log.ts";
 import type { World } from "../world/world.ts";
 import { KafkaLink } from "./kafka-link.ts";
@@ -31,6 +33,7 @@ export class BrokerImage {
   readonly #version: number;
   readonly #directory: LeaderHint;
   #snapshots = new Snapshots(new MemorySnapshotStore());
+  #store = new MemoryVersionedStore();
   #log = this.#emptyLog();
   #view: LogView | null = null;
   #highWatermark = -1;
@@ -64,6 +67,11 @@ export class BrokerImage {
     return this.#view.reader;
   }
 
+  /** What a recovery reads from the directory of the broker. */
+  snapshot(nowMs: number): SourceSnapshot {
+    return snapshotOf(this.#log, this.#store, nowMs);
+  }
+
   start(): void {
     this.#generation += 1;
     this.#fetch(this.#generation);
@@ -78,6 +86,7 @@ export class BrokerImage {
   /** The broker lost its disk. */
   wipe(): void {
     this.#snapshots = new Snapshots(new MemorySnapshotStore());
+    this.#store = new MemoryVersionedStore();
     this.#log = this.#emptyLog();
     this.#view = null;
     this.#highWatermark = -1;
@@ -105,7 +114,7 @@ export class BrokerImage {
   }
 
   #emptyLog(): ApplyingLog {
-    return new ApplyingLog(new MemoryLog(), new MemoryVersionedStore(), {
+    return new ApplyingLog(new MemoryLog(), this.#store, {
       snapshots: this.#snapshots,
     });
   }

@@ -42,7 +42,7 @@ export class BrokerRequests {
   #next(incarnation: number): void {
     const { prng } = this.#broker;
     this.#broker.later(incarnation, 50 + prng.below(2 * PAUSE_MS), () => {
-      const isAsked = !this.#world.isOver || this.#world.expandsIsrs;
+      const isAsked = !this.#world.areBrokersIdle || this.#world.expandsIsrs;
       if (isAsked && this.#broker.epoch >= 0n) this.#act();
       this.#next(incarnation);
     });
@@ -52,9 +52,9 @@ export class BrokerRequests {
     const { prng } = this.#broker;
     const drawn = prng.below(20);
     // The loss of a disk is noticed only if its replicas were reported, which a stock broker does within a second.
-    if (this.#world.plan.replacesDisks && !this.#world.isOver && prng.below(3) === 0)
+    if (this.#world.plan.replacesDisks && !this.#world.areBrokersIdle && prng.below(3) === 0)
       this.#assignDirs();
-    else if (drawn < 12 || this.#world.isOver) this.#alterPartitions();
+    else if (drawn < 12 || this.#world.areBrokersIdle) this.#alterPartitions();
     else if (drawn < 15) this.#allocateProducerIds();
     else if (drawn < 19) this.#assignDirs();
     else if (!this.#world.isHealed && prng.below(4) === 0) {
@@ -74,14 +74,14 @@ export class BrokerRequests {
   /** Replicates all partitions that it leads, and returns new ISRs for some of them. */
   #lead(view: MetadataView): Proposal[] {
     const { id, prng, replication } = this.#broker;
-    const { isOver, plan } = this.#world;
+    const { areBrokersIdle, plan } = this.#world;
     const isServing = replication.currentView() !== null;
     const proposals: Proposal[] = [];
     for (const at of this.#own(view)) {
       const { leader, isr, replicas } = at.partition;
       if (leader !== id) continue;
       const caughtUp = isServing ? replication.lead(view, at) : new Map<number, bigint>();
-      if (!isOver || isr.length < replicas.length)
+      if (!areBrokersIdle || isr.length < replicas.length)
         proposals.push({ at, members: this.#drawIsr(view, at, caughtUp) });
     }
     prng.shuffle(proposals);
@@ -102,9 +102,10 @@ export class BrokerRequests {
       const epoch = BigInt(broker?.epoch ?? -1);
       const brokerEpoch = partition.isr.includes(brokerId) ? epoch : caughtUp.get(brokerId);
       if (brokerEpoch === undefined) return [];
-      const isWanted = this.#world.isHealed
-        ? broker?.fenced === false && brokerEpoch === epoch
-        : prng.below(3) > shrinks;
+      const isWanted =
+        this.#world.isHealed && !this.#world.producesAgain
+          ? broker?.fenced === false && brokerEpoch === epoch
+          : prng.below(3) > shrinks;
       return brokerId === id || isWanted ? { brokerId, brokerEpoch } : [];
     });
   }

@@ -77,7 +77,7 @@ export class Replication {
     const key = partitionKey(at.topicId, at.partitionIndex);
     const leadership = this.#leadershipOf(key, leaderEpoch, disks.open(key, assigned));
     const { log, fetches } = leadership;
-    if (!this.#world.isOver && prng.below(2) === 0) log.append(leaderEpoch);
+    if (!this.#world.areBrokersIdle && prng.below(2) === 0) log.append(leaderEpoch);
     for (const follower of this.#world.brokers) {
       if (follower.id === id || !replicas.includes(follower.id)) continue;
       const endOffset = follower.replication.#fetch(at, log);
@@ -125,7 +125,7 @@ export class Replication {
     if (messages.length > 0) this.#world.checker.messagesTruncated(key, id, messages);
     log.copyFrom(
       leader,
-      this.#world.isOver ? ALL : pick(prng, this.#lags(own) ? COPIED_SLOWLY : COPIED),
+      this.#world.areBrokersIdle ? ALL : pick(prng, this.#lags(own) ? COPIED_SLOWLY : COPIED),
     );
     return log.endOffset;
   }

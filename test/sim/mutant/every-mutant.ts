@@ -4,6 +4,7 @@ import { withReplacedDisks } from "../disks/disk-plan.ts";
 import { withFencingRules } from "../fencing/fencing-plan.ts";
 import { withParking } from "../parking/parking-plan.ts";
 import type { Plan } from "../plan.ts";
+import { withRestores } from "../restore/restore-plan.ts";
 import { withVoterChanges } from "../voters/voter-plan.ts";
 import { ADMINISTRATION_MUTANTS } from "./administration.ts";
 import { ATTACK_MUTANTS } from "./attacks.ts";
@@ -20,6 +21,7 @@ import { OPERATION_MUTANTS } from "./operations.ts";
 import { PARKING_MUTANTS } from "./parking.ts";
 import { POLICY_MUTANTS } from "./policies.ts";
 import { REPLICATION_MUTANTS } from "./replication.ts";
+import { RESTORE_MUTANTS } from "./restores.ts";
 import { SNAPSHOT_MUTANTS } from "./snapshots.ts";
 import { VOTER_MUTANTS } from "./voters.ts";
 import { WORK_MUTANTS } from "./work.ts";
@@ -46,6 +48,7 @@ export const everyMutant: readonly Mutant[] = [
   ...SNAPSHOT_MUTANTS.map((mutant) => ({ ...mutant, needsSnapshots: true })),
   ...DAMAGE_MUTANTS.map((mutant) => ({ ...mutant, needsDamage: true })),
   ...DOUBLE_FAULT_MUTANTS,
+  ...RESTORE_MUTANTS.map((mutant) => ({ ...mutant, favour: withRestores })),
   ...ATTACK_MUTANTS.map((mutant) => ({ ...mutant, needsAdministrators: true })),
   ...ADMINISTRATION_MUTANTS.map((mutant) => ({ ...mutant, needsAdministrators: true })),
 ];

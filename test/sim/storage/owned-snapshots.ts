@@ -12,6 +12,8 @@ import { entryOf } from "./indexed-log.ts";
 export interface Surroundings {
   /** All committed batches, in order. */
   readonly committed: readonly Batch[];
+  /** After a restore, the offset of the first of them. */
+  readonly restoredOffset?: number;
   readonly count: (what: string) => void;
 }
 
@@ -74,8 +76,13 @@ export class OwnedSnapshots extends MemorySnapshotStore {
 export function installSnapshot(
   disk: Disk,
   { endOffset, epoch }: SnapshotId,
-  { committed, count }: Surroundings,
+  { committed, restoredOffset, count }: Surroundings,
 ): void {
+  if (endOffset === restoredOffset) {
+    disk.log.reset({ endOffset, epoch });
+    disk.saveRetention({ logStartOffset: endOffset, resetOffset: endOffset });
+    return;
+  }
   const batches = committed.filter(({ lastOffset }) => lastOffset < endOffset);
   const last = batches.at(-1);
   if (last?.lastOffset !== endOffset - 1 || last.leaderEpoch !== epoch)

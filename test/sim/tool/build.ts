@@ -9,6 +9,7 @@ import { QuorumNode } from "../../../src/controller/controller-node.ts";
 import { sqlDatabase } from "../../../src/controller/node-stores.ts";
 import { ParkedController } from "../../../src/controller/parking/parked-controller.ts";
 import { ParkingNode } from "../../../src/controller/parking/parking-node.ts";
+import * as renumbering from "../../../src/controller/restore/renumbering.ts";
 import { LogTail } from "../../../src/raft/storage/log-tail.ts";
 import { ListenerHistory } from "../../../src/state/brokers/listener-history.ts";
 import { WriteBehindStore } from "../../../src/state/table/write-behind-store.ts";
@@ -59,6 +60,7 @@ export const CURRENT_BUILD: Build = {
   name: "current",
   QuorumNode,
   sqlDatabase,
+  renumbering,
   ListenerHistory,
   writeBehindCode: { WriteBehindStore, LogTail },
   parkingCode: { ParkingNode, ParkedController, ParkedReplies },
@@ -77,6 +79,7 @@ export async function loadBuild(name: string, patches: readonly Patch[]): Promis
   const { ParkedController } = await load("src/controller/parking/parked-controller.ts");
   const { ParkedReplies } = await load("src/controller/api/parked.ts");
   const { ListenerHistory } = await load("src/state/brokers/listener-history.ts");
+  const renumbering = await load("src/controller/restore/renumbering.ts");
   const unused = patches.filter((patch) => !fitting.has(patch));
   if (unused.length > 0) {
     throw new Error(`Build ${name} never loads ${unused.map(({ file }) => file).join(", ")}`);
@@ -85,6 +88,7 @@ export async function loadBuild(name: string, patches: readonly Patch[]): Promis
     name,
     QuorumNode: loaded.QuorumNode,
     sqlDatabase: (await load("src/controller/node-stores.ts")).sqlDatabase,
+    renumbering,
     ListenerHistory,
     writeBehindCode: { WriteBehindStore, LogTail },
     parkingCode: { ParkingNode, ParkedController, ParkedReplies },

@@ -41,4 +41,5 @@ export const FEATURE_EVENTS: Readonly<Record<FeatureName, readonly string[]>> = 
     "woken by a peer",
     "woken by the gateway",
   ]),
+  restores: named("restore", ["from a backup", "from a broker", "the same backup again"]),
 };

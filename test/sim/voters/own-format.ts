@@ -6,9 +6,10 @@ import type { World } from "../world/world.ts";
 
 /** Undefined in a world whose controllers share one format document. */
 export function ownFormatOf(
-  { plan, document: shared }: World,
+  { plan, document: shared, isRestored }: World,
   { id, directoryId, hasLostDisk }: ControllerHost,
 ): OwnFormat | undefined {
+  if (isRestored) return undefined;
   if (plan.isStatic) return ownFormat(shared, id, "static");
   if (plan.voterChanges === undefined) return undefined;
   const { initialVoters, autoJoins, startsStatic } = plan.voterChanges;

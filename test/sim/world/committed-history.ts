@@ -5,8 +5,15 @@ import type { CommittedEntry, Entry } from "./observation.ts";
 
 export class CommittedHistory {
   readonly batches: Batch[] = [];
-  #endOffset = 0;
+  /** Above 0 after a restore. */
+  readonly startOffset: number;
+  #endOffset: number;
   readonly #byBaseOffset = new Map<number, CommittedEntry>();
+
+  constructor(startOffset = 0) {
+    this.startOffset = startOffset;
+    this.#endOffset = startOffset;
+  }
 
   /** Exclusive. */
   get endOffset(): number {

@@ -7,6 +7,7 @@ import type { NodeEffect, NodeEvent, NodeOptions } from "../../../src/controller
 import type { Database, sqlDatabase } from "../../../src/controller/node-stores.ts";
 import type { ParkedController } from "../../../src/controller/parking/parked-controller.ts";
 import type { ParkingNode } from "../../../src/controller/parking/parking-node.ts";
+import type * as renumbering from "../../../src/controller/restore/renumbering.ts";
 import type { ListenerHistory } from "../../../src/state/brokers/listener-history.ts";
 import type { WriteBehindCode } from "../storage/write-behind-options.ts";
 import type { WriteBehindState } from "../storage/write-behind-state.ts";
@@ -23,6 +24,7 @@ export interface Build {
   readonly name: string;
   readonly QuorumNode: new (database: Database, options: NodeOptions) => OpenNode;
   readonly sqlDatabase: typeof sqlDatabase;
+  readonly renumbering: typeof renumbering;
   readonly ListenerHistory: typeof ListenerHistory;
   readonly writeBehindCode: WriteBehindCode;
   readonly parkingCode: {

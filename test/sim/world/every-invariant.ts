@@ -33,6 +33,7 @@ import { DeletesByRightClock } from "../invariant/metadata/deletes-by-right-cloc
 import { FullSessionBeforeFencing } from "../invariant/metadata/full-session-before-fencing.ts";
 import { HeartbeatsKeepSessions } from "../invariant/metadata/heartbeats-keep-sessions.ts";
 import { Indexes } from "../invariant/metadata/indexes.ts";
+import { LeaderEpochs } from "../invariant/metadata/leader-epochs.ts";
 import { MessagesKept } from "../invariant/metadata/messages-kept.ts";
 import { Operations } from "../invariant/metadata/operations.ts";
 import { PartitionChanges } from "../invariant/metadata/partition-changes.ts";
@@ -77,6 +78,7 @@ export function everyInvariant(): Invariant[] {
     new Idempotency(),
     new TopicIdentity(),
     new BrokerEpochs(),
+    new LeaderEpochs(),
     new MessagesKept(),
     new Reassignments(),
     new PartitionChanges(),

@@ -60,6 +60,7 @@ export function createNode(
 export function mirrorOptions(world: World, host: ControllerHost): MirrorOptions {
   return {
     committed: world.checker.committedHistory.batches,
+    restoredOffset: world.checker.committedHistory.startOffset,
     count: (what) => world.coverage.count(what),
     open: (sql) => host.build.sqlDatabase(sql, world.plan.writeBehind ?? NO_BUFFER),
     beforeDiscard: (what) => world.damage.beforeDiscard(host, what),

@@ -17,6 +17,7 @@ import {
   type MessageStorage,
   type Probe,
   type ReplicaView,
+  type Restore,
   type SettingAcknowledgement,
   type UncleanElection,
 } from "./observation.ts";
@@ -24,19 +25,34 @@ import type { SettingChange } from "./setting.ts";
 import type { Trace } from "./trace.ts";
 
 export class InvariantChecker {
-  readonly committedHistory = new CommittedHistory();
+  committedHistory = new CommittedHistory();
   readonly operations: TopicOperation[] = [];
   readonly #trace: Trace;
   readonly #coverage: Coverage;
-  readonly #invariants: readonly Invariant[];
-  readonly #onReplica: readonly Invariant[];
-  readonly #onReleased: readonly Invariant[];
-  readonly #onCommitted: readonly Invariant[];
+  #invariants: readonly Invariant[] = [];
+  #onReplica: readonly Invariant[] = [];
+  #onReleased: readonly Invariant[] = [];
+  #onCommitted: readonly Invariant[] = [];
   readonly #views = new Map<number, ReplicaView>();
 
   constructor(invariants: readonly Invariant[], trace: Trace, coverage: Coverage) {
     this.#trace = trace;
     this.#coverage = coverage;
+    this.#check(invariants);
+  }
+
+  /** Ends the invariants that assume one unbroken log. */
+  beginRestores(): void {
+    this.#check(this.#invariants.filter(({ onRestored }) => onRestored !== undefined));
+  }
+
+  restored(restore: Restore): void {
+    this.committedHistory = new CommittedHistory(restore.start.endOffset);
+    this.#views.clear();
+    for (const invariant of this.#invariants) invariant.onRestored?.(restore);
+  }
+
+  #check(invariants: readonly Invariant[]): void {
     this.#invariants = invariants;
     this.#onReplica = invariants.filter(({ onReplica }) => onReplica !== undefined);
     this.#onReleased = invariants.filter(({ onReleased }) => onReleased !== undefined);

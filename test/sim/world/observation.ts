@@ -268,6 +268,16 @@ export interface FinalPartition {
 }
 
 /** A rule that every run must keep. Throws InvariantBroken with the facts when it is violated. */
+/** New controllers replace all former ones. */
+export interface Restore {
+  /** End (exclusive) of the records that are kept. */
+  readonly sourceEndOffset: number;
+  /** Where the new log starts. All partitions continue in that epoch. */
+  readonly start: { readonly endOffset: number; readonly epoch: number };
+  /** Whether brokers have newer metadata, which the operator discards. */
+  readonly discardsMetadata: boolean;
+}
+
 export interface Invariant {
   readonly name: string;
   /** After every transaction, before it is on disk. */
@@ -311,4 +321,6 @@ export interface Invariant {
   /** A broker is about to lose its disks, or to swap them for others. */
   onBrokerDisksLeaving?(brokerId: number): void;
   onEnd?(world: FinalWorld): void;
+  /** Restores follow `onEnd`. Only the invariants with this method are still checked then. */
+  onRestored?(restore: Restore): void;
 }

@@ -116,6 +116,10 @@ export class World {
   isOver = false;
   /** While true, leaders add replicas to their ISRs although all other requests have ended. */
   expandsIsrs = false;
+  /** While true, brokers append messages and shrink ISRs, although the clients have ended. */
+  producesAgain = false;
+  /** The first controllers are lost. Their successors share one format document. */
+  isRestored = false;
   /** Since when no changes are requested; 0 before that. */
   undisturbedSinceMs = 0;
   readonly #builds: Builds;
@@ -176,6 +180,11 @@ export class World {
   /** Whether a fault may begin now. */
   get allowsFaults(): boolean {
     return !this.isHealed && !this.damage.isCalm && !this.lulls.isCalm;
+  }
+
+  /** Whether brokers have ended their random work. */
+  get areBrokersIdle(): boolean {
+    return this.isOver && !this.producesAgain;
   }
 
   get pauseFactor(): number {

@@ -16,6 +16,9 @@ export class ObserversSeeCommitted implements Invariant {
     this.#committedHistory.add(entry);
   }
 
+  /** No offset is used again, so the known batches stay valid. */
+  onRestored(): void {}
+
   onServed(entry: Entry, toBroker: number): void {
     const committed = this.#committedHistory.entryAt(entry.baseOffset);
     if (committed !== null && isSameEntry(entry, committed)) return;

@@ -3,7 +3,12 @@
  * epoch of the registered incarnation (KIP-631).
  */
 
-import { type CommittedEntry, type Invariant, InvariantBroken } from "../../world/observation.ts";
+import {
+  type CommittedEntry,
+  type Invariant,
+  InvariantBroken,
+  type Restore,
+} from "../../world/observation.ts";
 
 export class BrokerEpochs implements Invariant {
   readonly name = "broker-epochs";
@@ -12,8 +17,24 @@ export class BrokerEpochs implements Invariant {
     { readonly epoch: bigint; readonly incarnationId: string }
   >();
   #newest = -1n;
+  #entries: CommittedEntry[] = [];
 
-  onCommitted({ records, lastOffset }: CommittedEntry): void {
+  onCommitted(entry: CommittedEntry): void {
+    this.#entries.push(entry);
+    this.#apply(entry);
+  }
+
+  /** The older registrations return, but the lost epochs stay used. */
+  onRestored({ sourceEndOffset }: Restore): void {
+    const newest = this.#newest;
+    this.#newest = -1n;
+    this.#registered.clear();
+    this.#entries = this.#entries.filter(({ baseOffset }) => baseOffset < sourceEndOffset);
+    for (const entry of this.#entries) this.#apply(entry);
+    this.#newest = newest;
+  }
+
+  #apply({ records, lastOffset }: CommittedEntry): void {
     for (const { type, data } of records) {
       switch (type) {
         case "registerBroker":

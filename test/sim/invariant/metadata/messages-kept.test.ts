@@ -53,6 +53,29 @@ beforeEach(() => {
   change({ leader: -1 });
 });
 
+describe("after a restore", () => {
+  const restore = (discardsMetadata: boolean) =>
+    invariant.onRestored({
+      sourceEndOffset: offset,
+      start: { endOffset: 1000, epoch: 100 },
+      discardsMetadata,
+    });
+
+  test("a recovery with the newest metadata may lose nothing", () => {
+    restore(false);
+    expect(broken(() => change({ leader: 2, isr: [2] }))).toEqual(
+      lost(1, "broker 1 has it, and leader 2 does not"),
+    );
+  });
+
+  test("discarding newer metadata may lose only what a replica lacks", () => {
+    restore(true);
+    change({ leader: 2, isr: [2] });
+    const truncate = () => invariant.onMessagesTruncated(KEY, 1, logOf(1).messages);
+    expect(broken(truncate)).toEqual(lost(0, "broker 1 truncates it"));
+  });
+});
+
 describe("reported losses", () => {
   test("a stale follower leads in place of a replica that was moved intact", () => {
     disks.get(1)!.moveToNewDirectory();

@@ -19,6 +19,7 @@ import {
   type Invariant,
   InvariantBroken,
   type MessageStorage,
+  type Restore,
   type UncleanElection,
 } from "../../world/observation.ts";
 import { UncleanConsent } from "../../world/unclean-consent.ts";
@@ -33,8 +34,9 @@ interface AllowedLoss {
 
 export class MessagesKept implements Invariant {
   readonly name = "messages-kept";
-  readonly #log = new LoggedPartitions();
-  readonly #consent = new UncleanConsent();
+  #entries: CommittedEntry[] = [];
+  #log = new LoggedPartitions();
+  #consent = new UncleanConsent();
   readonly #acknowledged = new Map<string, Set<Message>>();
   readonly #allowed = new Map<string, AllowedLoss[]>();
   /** The replicas, as "key broker", that have lost data in a way that the metadata cannot show. */
@@ -78,6 +80,7 @@ export class MessagesKept implements Invariant {
   }
 
   onCommitted(entry: CommittedEntry): void {
+    this.#entries.push(entry);
     this.#consent.apply(entry);
     for (const record of entry.records) {
       const change = this.#log.apply(record);
@@ -96,6 +99,24 @@ export class MessagesKept implements Invariant {
     if (!this.#log.partitions.has(key)) return;
     for (const message of messages)
       this.#checkLoss(key, message, `broker ${brokerId} truncates it`);
+  }
+
+  /** A recovery keeps every message. An operator who discards newer metadata keeps those that all restored replicas have. */
+  onRestored({ sourceEndOffset, start, discardsMetadata }: Restore): void {
+    this.#entries = this.#entries.filter(({ baseOffset }) => baseOffset < sourceEndOffset);
+    this.#log = new LoggedPartitions();
+    this.#consent = new UncleanConsent();
+    for (const entry of this.#entries) {
+      this.#consent.apply(entry);
+      for (const record of entry.records) this.#log.apply(record);
+    }
+    for (const [key, partition] of this.#log.partitions) {
+      this.#log.partitions.set(key, { ...partition, leaderEpoch: start.epoch });
+      if (!discardsMetadata) continue;
+      const [first = [], ...others] = partition.replicas.map((id) => this.#messagesOf(id, key));
+      const shared = first.filter((message) => others.every((log) => log.includes(message)));
+      this.#allow(key, "accepted", start.epoch - 1, shared);
+    }
   }
 
   /** True for an election, and for a leader that reports a new disk and stays. */

@@ -29,6 +29,9 @@ export class ProducerIds implements Invariant {
     this.#blocks.push({ first, end, broker: toBroker });
   }
 
+  /** The ids of the lost controllers stay in use. */
+  onRestored(): void {}
+
   #fail(fact: string): never {
     throw new InvariantBroken(this.name, fact);
   }
