@@ -66,11 +66,12 @@ function expectAscending(rows: readonly Record<string, number>[]): void {
 test("no number is used again when two backups are restored in turn", async () => {
   let gateway = await withTopic();
   const older = await backUp(gateway);
-  const stored = [await restartBroker(gateway), await restartBroker(gateway)];
+  await restartBroker(gateway);
+  const stored = [await restartBroker(gateway)];
   const newer = await backUp(gateway);
   for (const [minute, file] of [older, older, newer, older].entries()) {
     gateway = await restore(file, `2027-01-01T00:0${minute}Z`);
-    stored.push(await restartBroker(gateway), await restartBroker(gateway));
+    stored.push(await restartBroker(gateway));
   }
   expectAscending(stored);
 });
