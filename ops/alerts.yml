@@ -147,6 +147,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Controller {{ $labels.controller_id }} cannot apply a record of the leader. See docs/operating/faults.md#record-rejected."
+      - alert: BuildOutdated
+        expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="build-outdated"} == 1 or increase(quorate_controller_faults_total{fault="build-outdated"}[15m]) > 0)
+        labels: { severity: warning }
+        annotations:
+          summary: "Controller {{ $labels.controller_id }} cannot read metadata that a newer build has written. See docs/operating/faults.md#build-outdated."
       - alert: CommitStalled
         expr: group by (job, namespace, controller_id, fault) (quorate_controller_fault{fault="commit-stalled"} == 1 or increase(quorate_controller_faults_total{fault="commit-stalled"}[15m]) > 0)
         labels: { severity: warning }

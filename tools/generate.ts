@@ -1,6 +1,7 @@
 /**
  * `npm run generate` writes the generated sources and pages. With the argument `pictures` it writes the pictures of the console
- * instead, and with `interface` the names that later releases must keep.
+ * instead, with `interface` the names that later releases must keep, with `records` the bytes of new records, and with
+ * `cluster <revision>` a backup and a database of that build.
  */
 
 import { execFileSync } from "node:child_process";
@@ -15,6 +16,15 @@ if (process.argv[2] === "pictures") {
 } else if (process.argv[2] === "interface") {
   const { RECORDED_INTERFACE, stableInterface } = await import("./reference/stable-interface.ts");
   writeFileSync(RECORDED_INTERFACE, stableInterface());
+} else if (process.argv[2] === "records") {
+  const { recordNewRecords } = await import("../test/support/formats/recorded-records.ts");
+  recordNewRecords();
+} else if (process.argv[2] === "cluster") {
+  const revision = process.argv[3];
+  if (revision === undefined)
+    throw new Error("Name a commit: npm run generate -- cluster <revision>");
+  const { recordCluster } = await import("../test/support/formats/recorded-cluster.ts");
+  await recordCluster(revision);
 } else {
   // Each step reads the result of the previous one, so its module is loaded only then.
   const examples = pathOf("../workers/gateway/docs/examples.json");

@@ -2,6 +2,7 @@
 
 import { type Command, Option } from "commander";
 import type { QuorateClient } from "../../client/quorate-client.ts";
+import { throwIfOutdated } from "../../host/output/outdated-build.ts";
 import {
   isIntact,
   type Result,
@@ -53,13 +54,17 @@ export async function verifyQuorum(
   nowMs: () => number = () => performance.now(),
 ): Promise<Result> {
   const startedMs = nowMs();
-  const { value } = await client.quorum.verify({
+  const verification = client.quorum.verify({
     onProgress({ voters }) {
       const parts = voters.map(({ controller_id, state, detail }) => {
         return `controller ${controller_id}: ${state}${detail === null ? "" : ` (${detail})`}`;
       });
       onProgress(parts.join("; "));
     },
+  });
+  const { value } = await verification.catch(async (error) => {
+    await throwIfOutdated(client, error);
+    throw error;
   });
   const elapsedMs = nowMs() - startedMs;
   const controllers = value.voters.map(

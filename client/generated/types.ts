@@ -333,6 +333,7 @@ export interface ControllerFault {
     | "committed-records-lost"
     | "state-diverged"
     | "record-rejected"
+    | "build-outdated"
     | "commit-stalled"
     | "clock-skewed"
     | "properties-differ"

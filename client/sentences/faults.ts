@@ -48,6 +48,11 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
     remedy:
       "The controllers elect a leader and check their storage by themselves. If the fault returns, run `quorate verify`.",
   },
+  "build-outdated": {
+    cause:
+      "The metadata was written by a newer build, and this controller cannot read it. It is not damaged.",
+    remedy: "Start the newer build of Quorate on the same data. Do not format, restore or recover.",
+  },
   "commit-stalled": {
     cause: "The controller has resigned as leader, because no majority has stored its records.",
     remedy: "Check the faults, the disks and the network of the other controllers.",

@@ -17,7 +17,7 @@ export const WITHHOLD_TEXTS = {
   "record-rejected":
     "It could not apply a record, and does not vote for a controller whose log ends with that record.",
   "apply-failed":
-    "It votes, but cannot lead, because it cannot apply its log. Run `quorate verify`.",
+    "It votes, but cannot lead, because it cannot apply its log. Follow the remedy of its fault.",
   "quorum-replaced":
     "A recovery or a restore has created another quorum. To keep this one instead, stop the controllers of the other.",
   "clock-skewed": "It votes, but gives the voters with a correct clock 3 s to be elected.",

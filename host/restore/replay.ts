@@ -1,7 +1,7 @@
 // Replays a copy of the metadata into a temporary database with the state machine of the controllers. A record that they could
 // not apply therefore fails here, before anything is changed.
 
-import { MalformedError } from "../../src/base/malformed-error.ts";
+import { MalformedError, NewerFormatError } from "../../src/base/malformed-error.ts";
 import { complete } from "../../src/base/steps.ts";
 import { decodeControlRecord } from "../../src/protocol/control-record.ts";
 import { decodeRecord, type MetadataRecord } from "../../src/protocol/metadata-record.ts";
@@ -16,7 +16,7 @@ import { MetadataReader } from "../../src/state/table/metadata-reader.ts";
 import { SqlVersionedStore } from "../../src/state/table/sql-versioned-store.ts";
 import type { VersionedStore } from "../../src/state/table/versioned-store.ts";
 import { showProgress } from "../output/progress.ts";
-import type { MetadataCopy } from "./sources/metadata-copy.ts";
+import { type MetadataCopy, USE_NEWER_BUILD } from "./sources/metadata-copy.ts";
 import type { Workspace } from "./sources/workspace.ts";
 
 /** The metadata at the end of a copy. */
@@ -46,13 +46,18 @@ export function replay(copy: MetadataCopy, workspace: Workspace): ReplayedCopy {
   try {
     return sql.transactionSync(() => progress.run());
   } catch (cause) {
-    const { message } = cause as Error;
-    const reason =
-      cause instanceof MalformedError ? `${message.replace(/\.$/, "")}. ${OTHER_RELEASE}` : message;
+    const reason = withAdvice(cause as Error, copy);
     throw new Error(`Cannot replay ${copy.path} at offset ${progress.offset}: ${reason}`, {
       cause,
     });
   }
+}
+
+function withAdvice(error: Error, { kind }: MetadataCopy): string {
+  if (!(error instanceof MalformedError)) return error.message;
+  const sentence = `${error.message.replace(/\.$/, "")}.`;
+  if (error instanceof NewerFormatError) return `${sentence} ${USE_NEWER_BUILD}`;
+  return kind === "kafka" ? `${sentence} ${OTHER_RELEASE}` : sentence;
 }
 
 class Replay {

@@ -8,6 +8,17 @@ export class MalformedError extends Error {
 }
 
 /**
+ * The bytes have passed their checksum, but have a type or a version that this build does not know. They are not damaged, so no
+ * repair may discard them, and no older copy may silently take their place.
+ */
+export class NewerFormatError extends MalformedError {
+  /** `subject` is for example "version 2 of TopicRecord". */
+  constructor(subject: string) {
+    super(`${subject} was written by a newer build`);
+  }
+}
+
+/**
  * Runs a decoder and returns its MalformedError instead of throwing it. Wrap only decoding, since other code must not throw
  * it.
  */

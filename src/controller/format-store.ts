@@ -85,7 +85,8 @@ function refuseOtherVersion(sql: Sql): void {
   if (version === undefined || version === STORAGE_VERSION) return;
   // A flipped bit also changes the version, but fails the checksum. The first versions had no column for it.
   if (checksum !== undefined && checksum !== checksumOf([version, document])) return;
+  const age = Number(version) > STORAGE_VERSION ? "a newer" : "an older";
   throw new UnsupportedStorageError(
-    `Unsupported storage version ${version}: this build needs version ${STORAGE_VERSION}. Start the build that wrote the data and run \`quorate backup\`, then run \`quorate restore\` with this build into an empty folder or deployment. See docs/operating/backup.md`,
+    `Unsupported storage version ${version}: the data was written by ${age} build, and this one needs version ${STORAGE_VERSION}. Use that build. To change builds, run \`quorate backup\` with it, and then \`quorate restore\` with this one into an empty folder or deployment. See docs/operating/backup.md`,
   );
 }

@@ -2,7 +2,7 @@
 
 import { ByteReader } from "../base/byte-reader.ts";
 import { ByteWriter } from "../base/byte-writer.ts";
-import { MalformedError } from "../base/malformed-error.ts";
+import { MalformedError, NewerFormatError } from "../base/malformed-error.ts";
 import { decode, encode } from "./codec.ts";
 import type { BatchRecord } from "./record-batch.ts";
 import {
@@ -44,6 +44,7 @@ const VALUE_VERSION = 0;
 const BY_KEY: ReadonlyMap<number, ControlName> = new Map(
   Object.entries(CONTROL_RECORDS).map(([name, { key }]) => [key, name as ControlName]),
 );
+const LAST_KEY = Math.max(...BY_KEY.keys());
 
 /** Encodes a control record as a record of a batch. */
 export function encodeControlRecord(control: NewControlRecord): BatchRecord {
@@ -59,7 +60,9 @@ export function decodeControlRecord({ key, value }: BatchRecord): ControlRecord 
   if (key === null) throw new MalformedError("control record without a key");
   const reader = new ByteReader(key);
   reader.int16();
-  const type = BY_KEY.get(reader.int16());
+  const typeKey = reader.int16();
+  if (typeKey > LAST_KEY) throw new NewerFormatError(`a control record of type ${typeKey}`);
+  const type = BY_KEY.get(typeKey);
   if (type === undefined) throw new MalformedError("unknown control record type");
   return {
     type,

@@ -6,7 +6,7 @@
 
 import { ByteReader } from "../base/byte-reader.ts";
 import { ByteWriter } from "../base/byte-writer.ts";
-import { MalformedError } from "../base/malformed-error.ts";
+import { MalformedError, NewerFormatError } from "../base/malformed-error.ts";
 import { decodeFrom, encodeInto } from "./codec.ts";
 import { brokerMaintenanceRecord } from "./records/brokers.ts";
 import { forgetAnswersRecord, rememberedAnswerRecord } from "./records/idempotency.ts";
@@ -20,6 +20,7 @@ import {
 import { accessTokenRecord, removeAccessTokenRecord } from "./records/security.ts";
 import { bytes, type Decoded, type Init, type Schema, schema } from "./schema/schema.ts";
 
+/** Keys and schemas are frozen: see "Change a stored format" in CONTRIBUTING.md. */
 export const EXTENSION_RECORDS = {
   accessToken: { key: 1, schema: accessTokenRecord },
   removeAccessToken: { key: 2, schema: removeAccessTokenRecord },
@@ -80,14 +81,16 @@ export function encodeExtensionRecord({ type, version, data }: NewExtensionRecor
   return writer.finish();
 }
 
-/** Decodes the content of the tagged field. Throws MalformedError if it is invalid. */
+/** Decodes the content of the tagged field. Throws MalformedError if it is invalid, and NewerFormatError if it is unknown. */
 export function decodeExtensionRecord(value: Uint8Array): ExtensionRecord {
   const reader = new ByteReader(value);
   const key = reader.uvarint();
   const type = BY_KEY.get(key);
-  if (type === undefined) throw new MalformedError(`no extension record has key ${key}`);
+  if (type === undefined) throw new NewerFormatError(`an extension record with key ${key}`);
   const version = reader.uvarint();
   const { schema }: ExtensionType = EXTENSION_RECORDS[type];
+  if (version > schema.maxVersion)
+    throw new NewerFormatError(`version ${version} of ${schema.name}`);
   const data = decodeFrom(reader, schema, version);
   if (reader.remaining > 0) {
     throw new MalformedError(`${reader.remaining} bytes follow a ${type} record`);

@@ -5,7 +5,7 @@
 
 import { ByteReader } from "../base/byte-reader.ts";
 import { encodeBytes } from "../base/byte-writer.ts";
-import { MalformedError } from "../base/malformed-error.ts";
+import { MalformedError, NewerFormatError } from "../base/malformed-error.ts";
 import { type BatchCause, type CauseRecord, causeCarrier } from "./batch-cause.ts";
 import { decodeFrom, encodeInto } from "./codec.ts";
 import {
@@ -138,12 +138,14 @@ export function encodeRecord(record: NewRecord): Uint8Array {
   });
 }
 
-/** Decodes the value of a log record. Throws MalformedError if it is not a valid metadata record. */
+/** Decodes the value of a log record. Throws MalformedError if it is invalid, and NewerFormatError if it is unknown. */
 export function decodeRecord(value: Uint8Array): MetadataRecord {
   const reader = new ByteReader(value);
   const type = readType(reader);
   const version = reader.uvarint();
   const schema = type === "noOp" ? carrierRecord : RECORDS[type].schema;
+  if (version > schema.maxVersion)
+    throw new NewerFormatError(`version ${version} of ${schema.name}`);
   const data = decodeFrom(reader, schema, version);
   if (reader.remaining > 0) {
     throw new MalformedError(`${reader.remaining} bytes follow a ${type} record`);
@@ -169,11 +171,13 @@ export function decodeCause(value: Uint8Array): BatchCause | undefined {
 
 function readType(reader: ByteReader): KafkaRecordName {
   const frameVersion = reader.uvarint();
+  if (frameVersion > FRAME_VERSION)
+    throw new NewerFormatError(`a record with frame version ${frameVersion}`);
   if (frameVersion !== FRAME_VERSION) {
     throw new MalformedError(`record frame version ${frameVersion} is not ${FRAME_VERSION}`);
   }
   const key = reader.uvarint();
   const type = BY_KEY.get(key);
-  if (type === undefined) throw new MalformedError(`no metadata record has type ${key}`);
+  if (type === undefined) throw new NewerFormatError(`a metadata record of type ${key}`);
   return type;
 }

@@ -15,7 +15,7 @@ export interface Rejection {
   readonly leaderEpoch: number;
   readonly batchEpoch: number;
   readonly baseOffset: number;
-  readonly reason: string;
+  readonly error: Error;
   /** The replica fetches nothing from this leader until then. */
   readonly retryMs: number;
 }

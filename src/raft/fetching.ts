@@ -75,7 +75,7 @@ function rejectBatch(core: Core): boolean {
     leaderEpoch: quorumState.epoch,
     batchEpoch,
     baseOffset,
-    reason: error.message,
+    error,
     retryMs: core.nowMs + core.timing.electionTimeoutMs,
   };
   return true;

@@ -3,9 +3,11 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { assert, present } from "../../src/base/assert.ts";
-import { STORAGE_VERSION } from "../../src/controller/format-store.ts";
+import { assert } from "../../src/base/assert.ts";
 import { STATE_LAYOUT } from "../../src/state/table/rows/layout.ts";
+import { CommandProcess } from "./controller-process.ts";
+import { type ControllersOptions, planControllers } from "./controllers.ts";
+import { Quorate } from "./quorate.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const SOURCES = [
@@ -29,24 +31,38 @@ export interface PreviousBuild {
   readonly hasOtherLayout: boolean;
 }
 
-/** QUORATE_PREVIOUS_BUILD, or else the commit that introduced the current storage version. Throws without that history. */
-export function previousRevision(): string {
-  if (process.env.QUORATE_PREVIOUS_BUILD) return process.env.QUORATE_PREVIOUS_BUILD;
-  const search = `-SSTORAGE_VERSION = ${STORAGE_VERSION};`;
-  const log = git(
-    "log",
-    "--reverse",
-    "--format=%H %P",
-    search,
-    "--",
-    "src/controller/format-store.ts",
-  );
-  // In a shallow clone the oldest commit has no parent, and seems to add everything.
-  const commit = /^(\w+) \w/.exec(log.toString())?.[1];
-  return present(commit, "The upgrade test needs the git history. Run `git fetch --unshallow`");
+/** The first revision whose data every later build reads. */
+export const FROZEN_REVISION = "ec4daf1c";
+
+/** Formats and starts a quorum with the `quorate` command of any build. */
+export async function startQuorumOf(
+  program: string,
+  options: Pick<ControllersOptions, "folder" | "ids" | "properties">,
+) {
+  const { clusterId, controllers: hosted, formatOptions } = await planControllers(options);
+  const { initialControllers } = formatOptions;
+  const voters = initialControllers
+    ? `--initial-controllers=${initialControllers}`
+    : "--standalone";
+  for (const controller of hosted) {
+    controller.program = program;
+    const args = [`--config=${controller.file}`, `--cluster-id=${clusterId}`, voters];
+    execFileSync(process.execPath, ["--no-warnings", program, "format", ...args]);
+  }
+  const controllers = hosted.map((controller) => new CommandProcess(controller));
+  const close = async (): Promise<void> => {
+    await Promise.all(controllers.map((controller) => controller.kill()));
+  };
+  try {
+    await Promise.all(controllers.map((controller) => controller.restart()));
+  } catch (error) {
+    await close();
+    throw error;
+  }
+  return { hosted, quorate: new Quorate(clusterId, options.folder, { controllers, close }) };
 }
 
-/** Writes the sources of a git revision to an empty folder. */
+/** Writes the sources of a git revision to an empty folder. A shallow clone needs `git fetch --unshallow` first. */
 export function extractRevision(revision: string, folder: string): PreviousBuild {
   // Earlier revisions lack some of the folders.
   const names = git("ls-tree", "--name-only", revision, ...SOURCES)
@@ -69,6 +85,13 @@ export function copyWithOtherLayout(folder: string): PreviousBuild {
   return completeBuild(folder);
 }
 
+/** Like `copyWithOtherLayout`, and stores policies in a record that the current build does not know. */
+export function copyWithNewRecord(folder: string): PreviousBuild {
+  const build = copyWithOtherLayout(folder);
+  replaceIn(join(folder, "src/protocol/extension-record.ts"), "key: 11,", "key: 99,");
+  return build;
+}
+
 function completeBuild(folder: string): PreviousBuild {
   symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"));
   const hasOtherLayout = !readFileSync(join(folder, LAYOUT_FILE), "utf8").includes(LAYOUT);
@@ -78,7 +101,7 @@ function completeBuild(folder: string): PreviousBuild {
 function replaceIn(path: string, pattern: string | RegExp, replacement: string): void {
   const text = readFileSync(path, "utf8");
   const changed = text.replace(pattern, replacement);
-  assert(changed !== text, `Cannot change the layout: ${path} does not contain ${pattern}`);
+  assert(changed !== text, `Cannot change the build: ${path} does not contain ${pattern}`);
   writeFileSync(path, changed);
 }
 

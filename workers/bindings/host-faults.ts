@@ -78,7 +78,7 @@ export class HostFaults {
     return damage;
   }
 
-  /** Records the error of a call to the object. Returns whether it is a fault of the disk. */
+  /** Records the error of a call to the object. Returns whether it is a fault of the disk or of the data on it. */
   onCallFailed(message: string, nowMs: number): boolean {
     const name = faultOfError(message);
     if (name === null || name === "restart-loop") return false;

@@ -1,6 +1,7 @@
 // The snapshots that Kafka writes omit Quorate's extension records, such as access tokens and topic policies. Gets them from
 // another copy if the logs connect, and otherwise names what is lost.
 
+import { NewerFormatError } from "../../../src/base/malformed-error.ts";
 import { complete } from "../../../src/base/steps.ts";
 import { isExtensionRecord } from "../../../src/protocol/extension-record.ts";
 import { decodeRecord } from "../../../src/protocol/metadata-record.ts";
@@ -87,12 +88,13 @@ function earlierCopies(selected: MetadataCopy, copies: readonly MetadataCopy[]):
     .sort((a, b) => compareEnds(b.end, a.end));
 }
 
-/** The first of the copies that has all extension records and can be replayed. */
+/** The first of the copies that has all extension records and can be replayed. Throws if only a newer build could keep its records. */
 function firstComplete(copies: readonly MetadataCopy[], workspace: Workspace): Replayed | null {
   for (const used of copies) {
     try {
       if (!omitsExtensions(used)) return { used, replayed: replay(used, workspace) };
-    } catch {
+    } catch (error) {
+      if (((error as Error).cause ?? error) instanceof NewerFormatError) throw error;
       // The selected copy has everything else, and the plan names the loss.
     }
   }

@@ -6,15 +6,18 @@ import {
   BACKUP_HEADER,
   type BackupHeader,
   headerChecksum,
+  isNewerHeader,
 } from "../../../workers/gateway/backup/backup-header.ts";
 import { checkpointBatches, DamagedFileError, firstLine } from "./batch-file.ts";
-import type { MetadataCopy } from "./metadata-copy.ts";
+import { type MetadataCopy, USE_NEWER_BUILD } from "./metadata-copy.ts";
 
 /** The header, and the position of the snapshot after it. Throws for a damaged header, and for a file of another format or size. */
 export function readBackupHeader(path: string): { header: BackupHeader; start: number } {
   const { text, sizeBytes: start } = firstLine(path);
   const schema = v.pipe(v.string(), v.parseJson(), BACKUP_HEADER);
   const parsed = v.safeParse(schema, text);
+  if (isNewerHeader(text))
+    throw new Error(`${path} was written by a newer build. ${USE_NEWER_BUILD}`);
   if (!parsed.success)
     throw new Error(
       `${path} is not a Quorate backup: its first line is not a valid header of format version 1.`,

@@ -3,6 +3,7 @@
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Sql } from "../../../src/base/sql.ts";
+import { UnsupportedStorageError } from "../../../src/controller/format-store.ts";
 import { sqlSourceStores } from "../../../src/controller/node-stores.ts";
 import { bootstrapEndpointsOf } from "../../../src/controller/quorum/hosted-quorum.ts";
 import { type Batch, readBatches } from "../../../src/protocol/record-batch.ts";
@@ -26,7 +27,8 @@ const READ_BYTES = 1024 * 1024;
 
 /**
  * The copies of the formatted controllers, and an error for each database that is damaged or cannot be opened. A controller
- * that has not recovered also has copies in quarantine.
+ * that has not recovered also has copies in quarantine. Throws for a database with another storage version: it is intact, and
+ * may have the newest records.
  */
 export function readDataFolder(
   data: string,
@@ -40,7 +42,9 @@ export function readDataFolder(
     try {
       step();
     } catch (error) {
-      errors.push(`Cannot read controller ${id} in ${data}: ${(error as Error).message}`);
+      const message = `Cannot read controller ${id} in ${data}: ${(error as Error).message}`;
+      if (error instanceof UnsupportedStorageError) throw new Error(message);
+      errors.push(message);
     }
   };
   const open = (id: number, path: string | null, isInUse = false): MetadataCopy[] => {

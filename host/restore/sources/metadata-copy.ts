@@ -56,3 +56,6 @@ export interface MetadataCopy {
 export function compareEnds(a: EpochEnd, b: EpochEnd): number {
   return a.epoch - b.epoch || a.endOffset - b.endOffset;
 }
+
+/** The advice for a copy that has caused a NewerFormatError. */
+export const USE_NEWER_BUILD = "It is not damaged. Update Quorate, and repeat the command.";

@@ -8,6 +8,7 @@ import { QuorateClient } from "../../../client/quorate-client.ts";
 import { FOLLOWER_ID } from "../../../src/controller/api/follower.ts";
 import { COPY_HEADER } from "../../../workers/gateway/backup/controller-copy.ts";
 import { explain } from "../../output/explain.ts";
+import { throwIfOutdated } from "../../output/outdated-build.ts";
 import { checkpointBatches, fileBatches, firstLine } from "./batch-file.ts";
 import type { MetadataCopy } from "./metadata-copy.ts";
 import type { Workspace } from "./workspace.ts";
@@ -15,8 +16,15 @@ import type { Workspace } from "./workspace.ts";
 const UNAVAILABLE = 503;
 
 /** The leader of the quorum behind a gateway; null if no majority confirms one. */
-export async function confirmedLeader({ quorum }: QuorateClient) {
-  const members = await quorum.listMembers().all();
+export async function confirmedLeader(client: QuorateClient) {
+  const { quorum } = client;
+  const members = await quorum
+    .listMembers()
+    .all()
+    .catch(async (error) => {
+      await throwIfOutdated(client, error);
+      throw error;
+    });
   const roles = members.flatMap(({ state }) => state?.role ?? []);
   if (2 * roles.length <= members.length && !roles.includes("leader")) return null;
   try {
@@ -45,6 +53,7 @@ export async function readRunningControllers(
     try {
       copies.push(await downloadCopy(client, { id, url }, workspace));
     } catch (error) {
+      await throwIfOutdated(client, error);
       errors.push(`Cannot read controller ${id} at ${url}: ${explain(error)}`);
     }
   }

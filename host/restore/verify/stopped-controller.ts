@@ -2,8 +2,10 @@
 
 import { setImmediate as handleSignals } from "node:timers/promises";
 import { DamageError } from "../../../src/base/damage-error.ts";
+import { NewerFormatError } from "../../../src/base/malformed-error.ts";
 import type { Steps } from "../../../src/base/steps.ts";
 import { WorkBudget } from "../../../src/base/work-budget.ts";
+import { UnsupportedStorageError } from "../../../src/controller/format-store.ts";
 import { ApplyingLog } from "../../../src/controller/metadata/applying-log.ts";
 import { type NodeStores, sqlStores } from "../../../src/controller/node-stores.ts";
 import { FIRST_POSITION, scrubStep } from "../../../src/controller/verification/scrub.ts";
@@ -28,6 +30,7 @@ export class StoppedController {
   readonly #onProgress: (text: string) => void;
   /** Null unless all checks so far have passed. */
   #opened: { readonly stores: NodeStores; readonly snapshots: Snapshots } | null = null;
+  #hasFailed = false;
   result: ControllerResult;
 
   constructor(id: number, workspace: Workspace, onProgress: (text: string) => void) {
@@ -99,9 +102,9 @@ export class StoppedController {
     if (stores.log.endOffset > 0) this.#opened = { stores, snapshots };
   }
 
-  /** The result of a check; null if it or an earlier one has found damage. Errors of this machine are thrown. */
+  /** The result of a check; null if it or an earlier one has failed. Errors of this machine are thrown. */
   async #run<T>(activity: string, steps: Steps<T>): Promise<T | null> {
-    if (this.result.state === "damaged") return null;
+    if (this.#hasFailed) return null;
     try {
       for (;;) {
         this.#onProgress(activity);
@@ -112,14 +115,23 @@ export class StoppedController {
         }
       }
     } catch (error) {
-      const { message, syscall, errcode } = error as NodeJS.ErrnoException & { errcode?: number };
+      const { syscall, errcode } = error as NodeJS.ErrnoException & { errcode?: number };
       if (syscall !== undefined || errcode === SQLITE_FULL) throw error;
-      const detail = error instanceof DamageError ? `${error.part}: ${error.detail}` : message;
-      this.result = { id: this.id, state: "damaged", digest: null, detail };
+      this.result = { id: this.id, ...findingOf(error as Error), digest: null };
+      this.#hasFailed = true;
       this.#opened = null;
       return null;
     }
   }
+}
+
+function findingOf(error: Error): Pick<ControllerResult, "state" | "detail"> {
+  const { message } = error;
+  if (error instanceof UnsupportedStorageError) return { state: "unavailable", detail: message };
+  if (error instanceof NewerFormatError)
+    return { state: "unavailable", detail: `Cannot check it: ${message}. Update Quorate.` };
+  const detail = error instanceof DamageError ? `${error.part}: ${error.detail}` : message;
+  return { state: "damaged", detail };
 }
 
 /** Brings a state to the end of the log, as a controller does after a start. */
@@ -134,6 +146,7 @@ function* applying(stored: StoredLog, state: VersionedStore, snapshots: Snapshot
   }
   const failure = log.applyFailure;
   if (failure === null) return;
+  if (failure.error instanceof NewerFormatError) throw failure.error;
   throw new Error(
     `cannot apply the batch at offset ${failure.baseOffset}: ${failure.error.message}`,
   );

@@ -23,6 +23,8 @@ export const FAULT_NAMES = [
   "state-diverged",
   /** This controller cannot apply a record of the leader. */
   "record-rejected",
+  /** A newer build wrote a record or the database, and this one cannot read it. */
+  "build-outdated",
   /** This controller has resigned because it could not commit its records. */
   "commit-stalled",
   /** The clock is far from those of the other voters. */
@@ -81,6 +83,7 @@ const ERROR_PATTERNS: readonly (readonly [FaultName, RegExp])[] = [
   ["disk-full", /\bSQLITE_FULL\b/],
   ["disk-read-only", /\bSQLITE_READONLY\b/],
   ["disk-failed", /\bSQLITE_(IOERR|CANTOPEN)\b/],
+  ["build-outdated", /\bwritten by a newer build\b/],
   ["restart-loop", /^restart-loop: /],
 ];
 

@@ -7,7 +7,7 @@
 
 import { AssertionError, present } from "../../base/assert.ts";
 import { DamageError } from "../../base/damage-error.ts";
-import { MalformedError } from "../../base/malformed-error.ts";
+import { MalformedError, NewerFormatError } from "../../base/malformed-error.ts";
 import type { Steps } from "../../base/steps.ts";
 import { WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import { decodeRecord, type MetadataRecord } from "../../protocol/metadata-record.ts";
@@ -328,7 +328,7 @@ export class ApplyingLog implements RaftLog {
     const snapshot = this.startSnapshot();
     const { endOffset } = snapshot;
     const steps = loadingSnapshot(this.#store, this.#snapshots?.batches(snapshot) ?? [], endOffset);
-    this.#application = { lastOffset: endOffset - 1, steps: this.#loading(steps, endOffset) };
+    this.#application = { lastOffset: endOffset - 1, steps: this.#loading(steps, snapshot) };
     this.#appliedEndOffset = 0;
     this.#transactions?.onSnapshot();
     this.#isRebuilding = true;
@@ -336,8 +336,14 @@ export class ApplyingLog implements RaftLog {
     this.#changes += 1;
   }
 
-  *#loading(steps: Steps<void>, endOffset: number): Steps<void> {
-    yield* steps;
+  *#loading(steps: Steps<void>, { endOffset, epoch }: EpochEnd): Steps<void> {
+    try {
+      yield* steps;
+    } catch (error) {
+      if (!(error instanceof NewerFormatError)) throw error;
+      this.#applyFailure = { baseOffset: endOffset - 1, epoch, error };
+      return;
+    }
     this.#appliedEndOffset = endOffset;
     this.#assignmentEndOffset = endOffset;
     this.#changeOffsets.clear();

@@ -93,6 +93,9 @@ export class Participation {
     const voter = { id, directoryId: request.directoryId ?? directoryId };
     if (!isReplicaOf(voter, { id, directoryId }))
       return { state: "unavailable", detail: replacementAdvice(id), digest: null };
+    const outdated = this.#parts.faults.current.find(({ name }) => name === "build-outdated");
+    if (outdated !== undefined)
+      return { state: "unavailable", detail: `It ${outdated.detail}. Update it.`, digest: null };
     const damage = knownDamage(this.#parts.faults);
     if (damage !== null) {
       return { state: "damaged", detail: `${damage.name}: ${damage.detail}`, digest: null };

@@ -28,7 +28,7 @@ export function compareEnds(a: EpochEnd, b: EpochEnd): number {
   return a.epoch - b.epoch || a.endOffset - b.endOffset;
 }
 
-/** A batch whose records do not fit the state. */
+/** A batch whose records are unknown or do not fit the state. For the snapshot before the log, `baseOffset` is its last offset. */
 export interface ApplyFailure {
   readonly baseOffset: number;
   readonly epoch: number;

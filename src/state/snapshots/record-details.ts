@@ -23,7 +23,7 @@ import { RowKeys } from "../table/rows/row-key.ts";
 import { configRow } from "../table/rows/small-rows.ts";
 
 const NO_OP_VERSION = 0;
-const DETAILS = schema("NoOpRecord", "0", "0+", {
+export const DETAILS = schema("NoOpRecord", "0", "0+", {
   /** The offset in the log at which the broker registered or the config was set; 0 for a partition. */
   offset: int64("0+", { tag: 1100 }),
   failedLogDirs: array("0+", "uuid", { tag: 1101 }),

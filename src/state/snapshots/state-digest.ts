@@ -75,7 +75,8 @@ function* recordsIn(batches: Iterable<Batch>): Entries {
 
 /**
  * Removes the fields in which intact voters can differ. The epoch of a stored response is an estimate once the log is cleaned.
- * The snapshots of Apache's controllers lack the details of brokers, configs and partitions (`record-details.ts`).
+ * The snapshots of Apache's controllers lack the details of brokers, configs and partitions (`record-details.ts`). A snapshot of a
+ * newer build can have tagged fields that the state of this build lacks, so extension records are encoded again.
  */
 function* withoutHistory(records: Entries): Entries {
   for (const value of records) {
@@ -87,7 +88,8 @@ function* withoutHistory(records: Entries): Entries {
     const record = type === "noOp" ? decodeRecord(value) : null;
     if (record?.type === "rememberedAnswer") {
       yield encodeRecord({ ...record, data: { ...record.data, epoch: 0 } });
-    } else if (record?.type !== "noOp") yield value;
+    } else if (record === null) yield value;
+    else if (record.type !== "noOp") yield encodeRecord(record);
   }
 }
 

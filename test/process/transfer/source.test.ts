@@ -181,7 +181,7 @@ test.each([
   await expect(readWithTail([refused])).rejects.toThrow(message);
 });
 
-test("a record of an unknown type is refused with the supported releases and the next step", async () => {
+test("a record of an unknown type is refused as that of a newer build", async () => {
   const path = kafkaDirectory(1);
   const records = [{ key: null, value: Uint8Array.of(1, 120, 0, 0) }];
   const header = {
@@ -194,7 +194,7 @@ test("a record of an unknown type is refused with the supported releases and the
     Buffer.concat([bytes, encodeBatch({ ...header, records })]),
   );
   await expect(read([path])).rejects.toThrow(
-    "Quorate reads the metadata of 3.9-IV0 to 4.4-IV2. Upgrade an older cluster first, and update Quorate for a newer one.",
+    "a metadata record of type 120 was written by a newer build. It is not damaged. Update Quorate, and repeat the command.",
   );
 });
 

@@ -22,14 +22,17 @@ test("the format document is written once and survives a restart", () => {
   expect(() => store.save(DOCUMENT)).toThrow("Cannot format: this controller is already formatted");
 });
 
-test.each([5, 7])("a controller refuses storage version %i, and names the way out", (version) => {
+test.each([
+  [5, "an older"],
+  [7, "a newer"],
+])("a controller refuses storage version %i, and names the way out", (version, age) => {
   const sql = new NodeSql();
   new SqlFormatStore(sql).save(DOCUMENT);
   const checksum = checksumOf([version, JSON.stringify(DOCUMENT)]);
   sql.exec("UPDATE format SET version = ?, checksum = ?", version, checksum);
   sql.exec("ALTER TABLE format ADD COLUMN other TEXT");
   expect(() => new SqlFormatStore(sql)).toThrow(
-    `Unsupported storage version ${version}: this build needs version 6. Start the build that wrote the data and run \`quorate backup\`, then run \`quorate restore\` with this build into an empty folder or deployment.`,
+    `Unsupported storage version ${version}: the data was written by ${age} build, and this one needs version 6. Use that build. To change builds, run \`quorate backup\` with it, and then \`quorate restore\` with this one into an empty folder or deployment.`,
   );
 });
 

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from "vitest";
 import { ByteReader } from "../../../src/base/byte-reader.ts";
-import { MalformedError } from "../../../src/base/malformed-error.ts";
+import { MalformedError, NewerFormatError } from "../../../src/base/malformed-error.ts";
 import { decode, encode } from "../../../src/protocol/codec.ts";
 import {
   carrierRecord,
@@ -54,8 +54,19 @@ test("a NoOpRecord without an extension record decodes as a NoOpRecord", () => {
   });
 });
 
-test("an extension record with an unknown key is malformed", () => {
-  expect(() => decodeExtensionRecord(Uint8Array.of(99, 0))).toThrow(
-    new MalformedError("no extension record has key 99"),
-  );
+const carried = (...own: number[]) => [
+  1,
+  20,
+  0,
+  ...encode(carrierRecord, 0, { own: Uint8Array.from(own) }),
+];
+
+test.each([
+  ["an extension record with key 99", carried(99, 0)],
+  ["version 9 of TopicPolicyRecord", carried(11, 9)],
+  ["a metadata record of type 99", [1, 99, 0]],
+  ["version 9 of TopicRecord", [1, 2, 9]],
+  ["a record with frame version 2", [2, 2, 0]],
+])("%s is reported as written by a newer build", (subject, bytes) => {
+  expect(() => decodeRecord(Uint8Array.from(bytes))).toThrow(new NewerFormatError(subject));
 });

@@ -29,10 +29,25 @@ export type BackupHeader = v.InferOutput<typeof BACKUP_HEADER>;
 
 type HeaderFields = Omit<BackupHeader, "format" | "version" | "checksum">;
 
-/** The CRC-32C of the other fields, as JSON without spaces and with sorted names. */
-export function headerChecksum(header: BackupHeader): number {
+/** The CRC-32C of the other fields, as JSON without spaces and with sorted names. Later versions must keep this rule. */
+export function headerChecksum(header: object): number {
   const names = Object.keys(header).filter((name) => name !== "checksum");
   return crc32c(new TextEncoder().encode(JSON.stringify(header, names.sort())));
+}
+
+const ANY_HEADER = v.pipe(
+  v.string(),
+  v.parseJson(),
+  v.looseObject({ format: BACKUP_HEADER.entries.format, version: count, checksum: count }),
+);
+
+/** Whether the line has a later version or an unknown field. Its checksum tells that from a flipped bit. */
+export function isNewerHeader(line: string): boolean {
+  const parsed = v.safeParse(ANY_HEADER, line);
+  if (!parsed.success || parsed.output.checksum !== headerChecksum(parsed.output)) return false;
+  const { entries } = BACKUP_HEADER;
+  const hasUnknownField = Object.keys(parsed.output).some((name) => !Object.hasOwn(entries, name));
+  return hasUnknownField || parsed.output.version > entries.version.literal;
 }
 
 export function encodeBackupHeader(fields: HeaderFields): Uint8Array {

@@ -163,7 +163,7 @@ test("a follower that cannot decode a record rejects it without storing it", () 
   const bytes = encodeResponse(APIS.fetch, 18, correlationId, body);
   cluster.deliver(follower, { kind: "peer-response", correlationId, bytes });
   expect(cluster.status(follower).faults).toMatchObject([
-    { name: "record-rejected", detail: expect.stringContaining("no metadata record has type 99") },
+    { name: "build-outdated", detail: expect.stringContaining("a metadata record of type 99") },
   ]);
   cluster.kill(follower);
   cluster.start(follower);
