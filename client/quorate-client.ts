@@ -29,7 +29,12 @@ import { Transport } from "./http/transport.ts";
 export type { AclDeletion, AclEntry, AclFilter } from "./areas/acls.ts";
 export type { LogFilter, LogPage, RawLog, WatchFilter } from "./areas/log.ts";
 export type { PlanGoal } from "./areas/operations.ts";
-export type { BrokerSessionOptions, IdentityStore, Replica } from "./broker/broker-session.ts";
+export type {
+  BrokerSessionOptions,
+  IdentityStore,
+  Replica,
+  ReplicaId,
+} from "./broker/broker-session.ts";
 export type {
   CacheChange,
   ItemChange,

@@ -51,6 +51,8 @@ export interface LogOptions<T extends LogRecordType> extends LogPosition, LogFil
 export interface FeedOptions<T extends LogRecordType> extends CallOptions, LogFilter<T> {
   /** The first offset. Default: the end of the log. */
   readonly from?: number | undefined;
+  /** The last record of an earlier feed. Unlike `from`, which it overrides, it also reveals a cluster that was created again. */
+  readonly after?: Pick<LogRecord, "offset" | "timestamp_ms"> | undefined;
 }
 
 /** Limits a watch to the brokers, the features, and some topics with their partitions and configs. Absent fields select all. */
@@ -105,21 +107,22 @@ export class LogArea extends LogEndpoints {
   /**
    * Yields records as they are committed, each once and in order, until the signal aborts, which is no error. When
    * a stream ends or breaks, another one continues after the last record. Throws when no stream can be opened for
-   * `timeoutMs`, or when the client is no longer authorized.
+   * `timeoutMs`, when the client is no longer authorized, or when the position is cleaned (400) or from a lost history (41001).
    */
   feed<T extends LogRecordType = LogRecordType>({
     from,
+    after,
     signal,
     timeoutMs,
     ...filter
   }: FeedOptions<T> = {}): AsyncGenerator<LogRecord<T>, void, undefined> {
     return followLog<LogRecord<T>>(
       ({ lastEventId, offset }) => {
-        const headers = lastEventId === null ? {} : { "Last-Event-ID": String(lastEventId) };
+        const headers = lastEventId === null ? {} : { "Last-Event-ID": lastEventId };
         const input: RequestParts = { query: { offset, ...filterOf(filter) }, headers };
         return this.calls.open("followLog", input, { signal, timeoutMs });
       },
-      { from, signal },
+      { from, after: after ? `${after.offset}-${after.timestamp_ms}` : null, signal },
     );
   }
 

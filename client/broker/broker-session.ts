@@ -3,21 +3,24 @@
 import type { BrokersArea } from "../areas/brokers.ts";
 import type { ClusterArea } from "../areas/cluster.ts";
 import type { LogArea } from "../areas/log.ts";
-import { type CacheChange, isDenial, MetadataCache } from "../cache/metadata-cache.ts";
+import { type CacheChange, MetadataCache } from "../cache/metadata-cache.ts";
 import type { KafkaBrokerHeartbeat, RegisterBrokerRequest } from "../generated/types.ts";
 import { sleep } from "../http/backoff.ts";
-import { QuorateError } from "../http/quorate-error.ts";
-import { type Replica, type ReplicaListener, Replicas } from "./replicas.ts";
+import { isLostHistory } from "../http/quorate-error.ts";
+import { type Replica, type ReplicaId, type ReplicaListener, Replicas } from "./replicas.ts";
 import { RequestLoop } from "./request-loop.ts";
+import { aheadError, isFinal, isTemporary } from "./session-errors.ts";
 import { type IdentityStore, loadIdentity, type StoredIdentity } from "./stored-identity.ts";
 
-export type { IdentityStore, Replica };
+export type { IdentityStore, Replica, ReplicaId };
 
 export interface BrokerSessionOptions extends ReplicaListener {
   readonly brokerId: number;
   readonly listeners: RegisterBrokerRequest["listeners"];
   readonly rack?: string | undefined;
   readonly store: IdentityStore;
+  /** Lists the replicas on the disk at the start. Those that the metadata lacks go to `onStray`. */
+  storedReplicas?(): readonly ReplicaId[] | Promise<readonly ReplicaId[]>;
   /** Gets the errors after which the session continues, such as a failed heartbeat. Log them. */
   onError(error: unknown): void;
   /** Keep it below a third of broker.session.timeout.ms. Default: 2 s. */
@@ -32,8 +35,6 @@ type Client = {
   readonly log: LogArea;
 };
 
-const STALE_BROKER_EPOCH = 40903;
-const DUPLICATE_REGISTRATION = 40904;
 const MAX_PARTITIONS_PER_REQUEST = 250;
 /** The pause while the session waits for the controller: for a registration, a shutdown, or after a refusal. */
 const POLL_MS = 200;
@@ -59,7 +60,7 @@ export class BrokerSession {
   constructor(client: Client, options: BrokerSessionOptions) {
     this.#client = client;
     this.#options = options;
-    this.cache = new MetadataCache(client, { brokerId: options.brokerId });
+    this.cache = new MetadataCache(client, { brokerId: options.brokerId, keepsLostHistory: true });
   }
 
   /** Identifies this process. A follower sends it with each fetch. -1 before the registration. */
@@ -141,19 +142,21 @@ export class BrokerSession {
     const { brokerId, store } = this.#options;
     const clusterId = await this.#client.cluster.id({ signal });
     this.#identity = await loadIdentity(store, { clusterId, brokerId });
+    const stored = (await this.#options.storedReplicas?.()) ?? [];
     const { broker_epoch: epoch, log_dirs: directories } = await this.#register(this.#identity);
     this.#brokerEpoch = epoch;
     const onError = (error: unknown) => this.#onError(error);
-    this.cache.onError(onError);
+    this.cache.onError((error) => onError(isLostHistory(error) ? aheadError(error) : error));
     await this.cache.start();
     // Older metadata can still name the previous process as a leader.
     await this.cache.waitFor(epoch);
     const replicas = new Replicas(brokerId, directories[0] ?? "", this.#options);
     this.#replicas = replicas;
-    for (const partition of this.cache.partitions()) replicas.update(null, partition);
+    replicas.start(this.cache.partitions(), stored);
     this.cache.onChange((change) => this.#onChange(replicas, change));
-    void this.#changes.run(signal, () => this.#sendChanges(replicas), onError);
-    void this.#heartbeats.run(signal, () => this.#sendHeartbeat(), onError);
+    const onRequestError = (error: unknown) => this.#onRequestError(error);
+    void this.#changes.run(signal, () => this.#sendChanges(replicas), onRequestError);
+    void this.#heartbeats.run(signal, () => this.#sendHeartbeat(), onRequestError);
     await this.#heartbeatWith((state) => !state.is_fenced, Number.POSITIVE_INFINITY);
     signal.throwIfAborted();
   }
@@ -181,13 +184,14 @@ export class BrokerSession {
     }
   }
 
-  #onChange(replicas: Replicas, { changes }: CacheChange): void {
+  #onChange(replicas: Replicas, { changes, isImage }: CacheChange): void {
     try {
       for (const { before, after } of changes) {
         if ((after ?? before)?.type !== "PARTITION") continue;
         replicas.update(
           before?.type === "PARTITION" ? before : null,
           after?.type === "PARTITION" ? after : null,
+          { isImage },
         );
       }
     } catch (error) {
@@ -208,6 +212,8 @@ export class BrokerSession {
       broker_epoch: this.#brokerEpoch,
       current_metadata_offset: this.cache.offset,
       want_shut_down: this.#stopping !== null,
+      // The other brokers are probably ahead too, and would never confirm the new leaders.
+      want_fence: this.#stopping !== null && this.cache.isAhead,
     };
     // A lost request must leave time for another one within the session.
     const options = { signal: this.#ended.signal, timeoutMs: Math.max(heartbeatIntervalMs, 3000) };
@@ -281,6 +287,12 @@ export class BrokerSession {
     return isProposed;
   }
 
+  /** The cache reports a lost history. A controller that has lost the registration cannot agree to a shutdown. */
+  #onRequestError(error: unknown): void {
+    if (!isLostHistory(error)) this.#onError(error);
+    else if (this.#stopping !== null) this.#end(SHUT_DOWN);
+  }
+
   #onError(error: unknown): void {
     if (isFinal(error)) this.#end(error);
     else this.#options.onError(error);
@@ -303,16 +315,4 @@ function firstOf<T>(items: Iterable<T>): T[] {
   const first: T[] = [];
   for (const item of items) if (first.push(item) === MAX_PARTITIONS_PER_REQUEST) break;
   return first;
-}
-
-function isTemporary(error: unknown): boolean {
-  if (!(error instanceof QuorateError)) return false;
-  const { status, errorCode } = error;
-  return errorCode === DUPLICATE_REGISTRATION || status === null || status === 429 || status >= 500;
-}
-
-/** An error that is not from a request comes from a listener of the program. */
-function isFinal(error: unknown): boolean {
-  if (!(error instanceof QuorateError)) return true;
-  return error.errorCode === STALE_BROKER_EPOCH || isDenial(error);
 }

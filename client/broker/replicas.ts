@@ -1,6 +1,6 @@
 /** The replicas of one broker, and the requests about them that the controller has not decided yet. It sends nothing. */
 
-import type { ItemOf } from "../cache/metadata-cache.ts";
+import type { CacheChange, ItemOf } from "../cache/metadata-cache.ts";
 import type { ChangeIsrsRequest, KafkaIsrChangeResultList } from "../generated/types.ts";
 
 /** A partition with a replica on this broker. */
@@ -22,15 +22,23 @@ export interface Replica {
   readonly requiredIds: readonly number[];
 }
 
+export type ReplicaId = Pick<Replica, "topicId" | "partitionId">;
+
 export interface ReplicaListener {
   /** Called synchronously for a new replica, and whenever one of its fields may have changed. */
   onReplica(replica: Replica): void;
   /** The topic was deleted, or the replica has moved to another broker. Its data can be deleted. */
   onRemoved(replica: Replica): void;
+  /**
+   * The metadata lacks a replica, but the session has seen no deletion. Set its data aside, and take it back if `onReplica` reports
+   * it again: it may be the only copy. A replica that was in use has been reported without a leader before.
+   */
+  onStray?(replica: ReplicaId): void;
 }
 
 type Partition = ItemOf<"PARTITION">;
 type IsrChange = ChangeIsrsRequest["partitions"][number];
+type Source = Pick<CacheChange, "isImage">;
 type Place = Pick<Partition, "topic_id" | "partition_id">;
 
 interface Entry {
@@ -71,11 +79,21 @@ export class Replicas {
     return [...this.#entries.values()].map((entry) => this.#replicaOf(entry));
   }
 
+  /** Applies the first image. `stored` are the replicas on the disk. */
+  start(partitions: readonly Partition[], stored: readonly ReplicaId[]): void {
+    const assigned = new Set(partitions.map(keyOf));
+    for (const replica of stored) {
+      const key = keyOf({ topic_id: replica.topicId, partition_id: replica.partitionId });
+      if (!assigned.has(key)) this.#listener.onStray?.(replica);
+    }
+    for (const partition of partitions) this.update(null, partition, { isImage: true });
+  }
+
   /** Applies the change of a partition; null where it has no replica on this broker. */
-  update(before: Partition | null, after: Partition | null): void {
+  update(before: Partition | null, after: Partition | null, source: Source): void {
     if (this.#isEnded) return;
     const isRecreated = before?.topic_id !== after?.topic_id;
-    if (before !== null && isRecreated) this.#remove(keyOf(before));
+    if (before !== null && isRecreated) this.#remove(keyOf(before), source);
     if (after === null) return;
     const key = keyOf(after);
     const directory = after.directory_ids[after.replica_ids.indexOf(this.#brokerId)];
@@ -126,12 +144,17 @@ export class Replicas {
     for (const replica of this.list()) this.#listener.onReplica(replica);
   }
 
-  #remove(key: string): void {
+  #remove(key: string, { isImage }: Source): void {
     const entry = this.#entries.get(key);
     this.#forgetProposal(key);
     this.#entries.delete(key);
     this.unassigned.delete(key);
-    if (entry !== undefined) this.#listener.onRemoved(this.#replicaOf(entry));
+    if (entry === undefined) return;
+    const replica = this.#replicaOf(entry);
+    if (isImage) {
+      this.#listener.onReplica({ ...replica, isLeader: false, leaderId: -1 });
+      this.#listener.onStray?.(replica);
+    } else this.#listener.onRemoved(replica);
   }
 
   #forgetProposal(key: string): void {

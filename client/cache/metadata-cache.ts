@@ -4,12 +4,17 @@ import type { LogArea, WatchFilter } from "../areas/log.ts";
 import type { MetadataUpdate } from "../calls/watch.ts";
 import type { MetadataItem } from "../generated/types.ts";
 import { sleep } from "../http/backoff.ts";
-import { QuorateError } from "../http/quorate-error.ts";
+import { isLostHistory, QuorateError } from "../http/quorate-error.ts";
 import { type ItemChange, type ItemOf, ItemStore } from "./item-store.ts";
 
 export type { ItemChange, ItemOf };
 
 export interface MetadataCacheOptions extends WatchFilter {
+  /**
+   * A copy from a lost history is reported once to `onError`, and by default replaced. With this option the cache keeps it, and
+   * continues only when the cluster has that history again.
+   */
+  readonly keepsLostHistory?: boolean | undefined;
   /** Closes the cache when it aborts. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -17,6 +22,8 @@ export interface MetadataCacheOptions extends WatchFilter {
 /** What one batch or transaction has changed in the copy. A new image is reported as its difference to the old copy. */
 export interface CacheChange {
   readonly offset: number;
+  /** True for a new image. An item that it lacks was not necessarily deleted: the cluster may have lost it. */
+  readonly isImage: boolean;
   /** Empty when only the offset advances. */
   readonly changes: readonly ItemChange[];
 }
@@ -47,6 +54,7 @@ export class MetadataCache {
   readonly #waiters = new Set<Waiter>();
   #running: Promise<void> | null = null;
   #offset = -1;
+  #isAhead = false;
 
   constructor(client: { readonly log: LogArea }, options: MetadataCacheOptions = {}) {
     this.#log = client.log;
@@ -64,10 +72,15 @@ export class MetadataCache {
 
   /**
    * The copy is complete up to this offset, inclusive; -1 before the first image. It also advances with batches that the filter
-   * hides, and goes back only if the cluster is restored or created again.
+   * hides, and goes back only if the cluster is created again.
    */
   get offset(): number {
     return this.#offset;
+  }
+
+  /** True while the copy is from a lost history: it has changes that the cluster lacks, for example after a restore. */
+  get isAhead(): boolean {
+    return this.#isAhead;
   }
 
   broker(brokerId: number): ItemOf<"BROKER"> | null {
@@ -115,7 +128,7 @@ export class MetadataCache {
     return () => void this.#changeListeners.delete(listener);
   }
 
-  /** Calls the listener when the cache cannot reconnect, and when a listener of changes throws. Returns a function that removes it. */
+  /** Calls the listener when the cache cannot reconnect or is ahead, and when a listener of changes throws. Returns a function that removes it. */
   onError(listener: (error: unknown) => void): () => void {
     this.#errorListeners.add(listener);
     return () => void this.#errorListeners.delete(listener);
@@ -149,16 +162,26 @@ export class MetadataCache {
           this.#apply(update);
         }
       } catch (error) {
-        if (isDenial(error) || after === undefined) this.#end(error);
-        if (after !== undefined) this.#report(error);
+        if (isLostHistory(error) && !this.#options.keepsLostHistory) after = undefined;
+        this.#onFailure(error);
         await sleep(PAUSE_MS, signal);
       }
     }
   }
 
+  #onFailure(error: unknown): void {
+    const hasCopy = this.#offset >= 0;
+    const isRepeated = this.#isAhead && isLostHistory(error);
+    this.#isAhead ||= isLostHistory(error);
+    if (isDenial(error) || !hasCopy) this.#end(error);
+    if (hasCopy && !isRepeated) this.#report(error);
+  }
+
   #apply(update: MetadataUpdate): void {
-    const change = { offset: update.offset, changes: this.#store.apply(update) };
-    this.#offset = update.offset;
+    const { offset, isImage } = update;
+    const change = { offset, isImage, changes: this.#store.apply(update) };
+    this.#offset = offset;
+    this.#isAhead = false;
     for (const listener of [...this.#changeListeners]) {
       try {
         listener(change);

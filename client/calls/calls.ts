@@ -10,7 +10,7 @@ import type {
 } from "../http/call-options.ts";
 import { clusterParameter } from "../http/cluster-path.ts";
 import type { RequestParts } from "../http/endpoint.ts";
-import { invalidResponse, QuorateError } from "../http/quorate-error.ts";
+import { invalidResponse, isLostHistory, QuorateError } from "../http/quorate-error.ts";
 import type { OpenResponse, Transport } from "../http/transport.ts";
 import { type EndpointId, endpointOf, type ListId, type Responses } from "./endpoints.ts";
 import { Listing } from "./listing.ts";
@@ -98,7 +98,10 @@ export class Calls {
   /** Calls an endpoint whose response is a stream. */
   async open(id: EndpointId, input: RequestParts, options: ReadOptions): Promise<OpenResponse> {
     const full = await this.#complete(id, input, options);
-    return this.#transport.open(endpointOf(id), full, options);
+    return this.#transport.open(endpointOf(id), full, options).catch((error) => {
+      this.#forgetLostWrite(error, full);
+      throw error;
+    });
   }
 
   baseUrl(): Promise<string> {
@@ -121,6 +124,7 @@ export class Calls {
     const endpoint = endpointOf(id);
     const full = await this.#complete(id, input, options);
     const response = await this.#transport.call(endpoint, full, options, take).catch((error) => {
+      this.#forgetLostWrite(error, full);
       const isKeyRefused = error instanceof QuorateError && error.errorCode === KEY_UNSUPPORTED;
       if (!isKeyRefused || error.isOutcomeUnknown || options.idempotencyKey !== undefined)
         throw error;
@@ -159,6 +163,12 @@ export class Calls {
       query: { ...input.query, ...offsets },
       headers: { ...input.headers, ...key, ...guard, ...known },
     };
+  }
+
+  /** One read reports that the last change is lost. The next ones are linearizable, until the client makes another change. */
+  #forgetLostWrite(error: unknown, { query }: RequestParts): void {
+    if (isLostHistory(error) && query?.min_offset === this.#writtenOffset)
+      this.#writtenOffset = null;
   }
 
   #offsets({ minOffset, atOffset }: ReadOptions): RequestParts["query"] {

@@ -1,24 +1,30 @@
 /** Follows the log over several event streams: when one ends or breaks, the next one continues after the last record. */
 
-import { integerHeader } from "../http/api-response.ts";
 import { sleep } from "../http/backoff.ts";
 import type { OpenResponse } from "../http/transport.ts";
 import { eventsOf, jsonIn, openOrEnd } from "./event-stream.ts";
 
 /** Opens a stream after `lastEventId` or, when it is null, at `offset` or the end of the log. */
 type OpenFeed = (from: {
-  readonly lastEventId: number | null;
+  readonly lastEventId: string | null;
   readonly offset: number | undefined;
 }) => Promise<OpenResponse>;
+
+interface FeedStart {
+  readonly from: number | undefined;
+  /** An event id, which takes precedence over `from`. */
+  readonly after: string | null;
+  readonly signal: AbortSignal | undefined;
+}
 
 const PAUSE_MS = 1000;
 
 /** Yields every record once and in order, until the signal aborts. Throws when no stream can be opened. */
 export async function* followLog<R>(
   open: OpenFeed,
-  { from, signal }: { readonly from: number | undefined; readonly signal: AbortSignal | undefined },
+  { from, after, signal }: FeedStart,
 ): AsyncGenerator<R, void, undefined> {
-  const feed: Feed = { lastSeen: null, pauseMs: PAUSE_MS };
+  const feed: Feed = { lastSeen: after, pauseMs: PAUSE_MS };
   while (!signal?.aborted) {
     const stream = await openOrEnd(
       () => open({ lastEventId: feed.lastSeen, offset: from }),
@@ -26,8 +32,7 @@ export async function* followLog<R>(
     );
     if (stream === null) return;
     // A feed from the end of the log keeps its position when the first stream breaks before its first event.
-    if (from === undefined)
-      feed.lastSeen ??= integerHeader(stream.response.headers, "Quorate-Offset");
+    if (from === undefined) feed.lastSeen ??= stream.response.headers.get("Quorate-Offset");
     yield* recordsOf<R>(stream, feed);
     await sleep(feed.pauseMs, signal);
   }
@@ -36,7 +41,7 @@ export async function* followLog<R>(
 /** The position of a feed. */
 interface Feed {
   /** The id of the last event; null before the first one. */
-  lastSeen: number | null;
+  lastSeen: string | null;
   /** The time to wait before the next stream is opened. */
   pauseMs: number;
 }
@@ -45,10 +50,14 @@ interface Feed {
 async function* recordsOf<R>(stream: OpenResponse, feed: Feed): AsyncGenerator<R, void, undefined> {
   for await (const events of eventsOf(stream, feed)) {
     for (const { id, data } of events) {
-      const offset = id === null || id === "" ? Number.NaN : Number(id);
-      if (!Number.isSafeInteger(offset) || offset <= (feed.lastSeen ?? -1)) continue;
-      feed.lastSeen = offset;
-      if (data !== null) yield jsonIn(data) as R;
+      const advance = offsetOf(id ?? "") - offsetOf(feed.lastSeen ?? "-1");
+      // An id with the same offset can add the time, by which the gateway recognizes the log.
+      if (advance >= 0) feed.lastSeen = id;
+      if (advance > 0 && data !== null) yield jsonIn(data) as R;
     }
   }
+}
+
+function offsetOf(eventId: string): number {
+  return Number.parseInt(eventId, 10);
 }

@@ -736,7 +736,7 @@ export interface KafkaStopCheck {
     /** The id of the broker. */
     readonly broker_id: number;
     /** Why the broker counts as stopped. */
-    readonly reason: "maintenance" | "fenced" | "stopping" | "silent";
+    readonly reason: "maintenance" | "fenced" | "stopping" | "silent" | "ahead";
     /** Of its maintenance. */
     readonly holder: string | null;
   }[];
@@ -2125,7 +2125,10 @@ export interface KafkaSnapshotList {
   readonly log_size_bytes: number;
   /** Reads with a lower at_offset are refused. */
   readonly oldest_readable_offset: number;
-  /** Brokers with metadata that the quorum lacks. They get no further metadata. */
+  /**
+   * Brokers with metadata that the quorum lacks. They get no further metadata. The epoch of a
+   * broker on HTTP is -1.
+   */
   readonly brokers_ahead: readonly {
     /** The id of the broker. */
     readonly broker_id: number;

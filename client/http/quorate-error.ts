@@ -54,6 +54,13 @@ const NOT_MODIFIED = 304;
 /** The `errorCode` of a running cluster that cannot serve the request: an Apache controller leads, or a follower has no copy yet. Nothing was changed. */
 export const NOT_SERVED = 50302;
 
+const LOST_HISTORY = 41001;
+
+/** Whether a position is from records that the cluster does not have, because it was restored or created again. */
+export function isLostHistory(error: unknown): error is QuorateError {
+  return error instanceof QuorateError && error.errorCode === LOST_HISTORY;
+}
+
 /** The error for a response whose status is not 2xx. */
 export async function errorOf(response: Response, isChange: boolean): Promise<QuorateError> {
   const { status, headers } = response;

@@ -59,8 +59,18 @@ async function poll(channel: BroadcastChannel, signal: AbortSignal): Promise<voi
       await sleep(PAUSE_MS, signal);
     } catch (error) {
       followedUntilMs = 0;
+      if (statusOf(error) === 400 && (await isLogShorter())) location.reload();
       // The poll of the voters also reports offsets, so screens stay live without the permission to read the log.
       await sleep(statusOf(error) === 403 ? WAIT_MS : RETRY_MS, signal);
     }
   }
+}
+
+/** True when the cluster was created again with the same id, so that all offsets are void. A restore only raises them. */
+async function isLogShorter(): Promise<boolean> {
+  const known = newestOffset.peek();
+  const response = await api()
+    .caller()
+    .catch(() => null);
+  return (response?.offset ?? known) < known;
 }

@@ -5,7 +5,12 @@ import * as fs from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { text } from "node:stream/consumers";
 // In your own project, import from "quorate/client".
-import { BrokerSession, QuorateClient, type Replica } from "../../client/quorate-client.ts";
+import {
+  BrokerSession,
+  QuorateClient,
+  type Replica,
+  type ReplicaId,
+} from "../../client/quorate-client.ts";
 import { MessageLog } from "./message-log.ts";
 import { Partition } from "./partition.ts";
 
@@ -21,6 +26,15 @@ fs.mkdirSync(folder, { recursive: true });
 
 const partitions = new Map<string, Partition>();
 const nameOf = (replica: Replica) => `${replica.topicName}/${replica.partitionId}`;
+// The id, unlike the name, changes when a topic is deleted and created again.
+const pathOf = (replica: ReplicaId) => `${folder}/${replica.topicId}-${replica.partitionId}.log`;
+
+function openLog(replica: Replica): MessageLog {
+  const path = pathOf(replica);
+  // The controller counts on the messages of a replica that a recovery has brought back.
+  if (fs.existsSync(`${path}.stray`)) fs.renameSync(`${path}.stray`, path);
+  return new MessageLog(path);
+}
 
 const client = new QuorateClient({ url, cluster, token });
 const session: BrokerSession = new BrokerSession(client, {
@@ -38,10 +52,9 @@ const session: BrokerSession = new BrokerSession(client, {
     },
   },
   onReplica(replica) {
-    // The id, unlike the name, changes when a topic is deleted and created again.
-    const open = () => new MessageLog(`${folder}/${replica.topicId}-${replica.partitionId}.log`);
     const partition =
-      partitions.get(nameOf(replica)) ?? new Partition(session, brokerId, replica, open());
+      partitions.get(nameOf(replica)) ??
+      new Partition(session, brokerId, replica, openLog(replica));
     partitions.set(nameOf(replica), partition);
     if (replica.isr !== partition.replica.isr || partition.replica.leaderEpoch < 0)
       print(`${nameOf(replica)} has leader ${replica.leaderId} and ISR ${replica.isr}`);
@@ -53,6 +66,21 @@ const session: BrokerSession = new BrokerSession(client, {
     partition?.update({ ...replica, isLeader: false, leaderId: -1 });
     partition?.log.delete();
     print(`${nameOf(replica)} is removed`);
+  },
+  storedReplicas: () =>
+    fs.readdirSync(folder).flatMap((name) => {
+      const [, topicId, index] = /^(.{22})-(\d+)\.log$/.exec(name) ?? [];
+      return topicId === undefined ? [] : { topicId, partitionId: Number(index) };
+    }),
+  onStray(replica) {
+    const path = pathOf(replica);
+    for (const [name, partition] of partitions) {
+      if (pathOf(partition.replica) !== path) continue;
+      partitions.delete(name);
+      partition.log.close();
+    }
+    fs.renameSync(path, `${path}.stray`);
+    print(`${path} is not in the metadata, and is set aside as ${path}.stray`);
   },
   onError: (error) => print(String(error)),
 });

@@ -45,6 +45,11 @@ export class MessageLog {
     fs.fsyncSync(this.#file);
   }
 
+  close(): void {
+    this.flush();
+    fs.closeSync(this.#file);
+  }
+
   delete(): void {
     fs.closeSync(this.#file);
     fs.rmSync(this.#path);

@@ -113,7 +113,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   const scheduler = new Scheduler({ budget, log, leadership }, nowMs);
   const { faults, peerMessages, memory } = options;
   const logs = { events, faults, denials: new DenialLog(), audit: new AuditLog() };
-  const quorum = { replica, metadata, leadership, scheduler, peerMessages, apachePeers };
+  const quorum = { replica, guard, metadata, leadership, scheduler, peerMessages, apachePeers };
   const listenerChecks = listenerChecksOf(settings, options);
   const idleRuns = idleRunsOf(settings, log, options);
   const core = { settings, clock, idleRuns, budget, memory, prng, metrics, ...quorum, ...logs };
@@ -125,7 +125,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     nowMs,
   );
   const storageTasks = new StorageTasks(
-    { ...core, config: config.snapshots, log: stores.log, state, snapshots, guard, verification },
+    { ...core, config: config.snapshots, log: stores.log, state, snapshots, verification },
     nowMs,
   );
   const elections = new ElectionHistory();

@@ -37,12 +37,8 @@ export class ExampleFleet {
   /** What all processes have printed. */
   output = "";
 
-  private constructor(
-    { expect, onTestFinished }: Context,
-    url: string,
-    token: string,
-    ports: number[],
-  ) {
+  /** `ports` are those of the brokers from 101 on. */
+  constructor({ expect, onTestFinished }: Context, url: string, token: string, ports: number[]) {
     this.client = new QuorateClient({ url, token });
     this.#expect = expect;
     this.#env = { QUORATE_URL: url, QUORATE_TOKEN: token, NODE_NO_WARNINGS: "1" };
@@ -59,12 +55,16 @@ export class ExampleFleet {
   static async create(context: Context, url: string, token: string, minIsr = 2) {
     const fleet = new ExampleFleet(context, url, token, await freePorts(4));
     await Promise.all([101, 102, 103].map((id) => fleet.start(id)));
-    await fleet.client.topics.create({
+    await fleet.createOrders(minIsr);
+    return fleet;
+  }
+
+  async createOrders(minIsr = 2): Promise<void> {
+    await this.client.topics.create({
       topic_name: "orders",
       replicas_assignments: { 0: [101, 102, 103], 1: [102, 103, 101], 2: [103, 101, 102] },
       configs: [{ name: "min.insync.replicas", value: String(minIsr) }],
     });
-    return fleet;
   }
 
   async start(id: number): Promise<void> {
@@ -206,8 +206,8 @@ export class ExampleFleet {
     );
   }
 
-  logFiles(id: number): string[] {
-    return readdirSync(this.#dataOf(id)).filter((name) => name.endsWith(".log"));
+  logFiles(id: number, ending = ".log"): string[] {
+    return readdirSync(this.#dataOf(id)).filter((name) => name.endsWith(ending));
   }
 
   #stored(id: number, partition: number): string[] {

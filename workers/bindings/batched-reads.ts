@@ -20,9 +20,9 @@ export function isCoalescedLogRead(request: ApiRequest): request is LogRead {
   return request.kind === "log" && request.form !== "raw" && request.together === true;
 }
 
-/** The same text for all reads of the log that get the same reply if they are authorized. */
+/** The same text for all reads of the log that get the same reply unless they are refused. */
 export function sharedQueryOf(request: LogRead): string {
-  return JSON.stringify({ ...request, sender: null, topics: null });
+  return JSON.stringify({ ...request, sender: null, topics: null, resumption: null });
 }
 
 /** Whether the controller has not reached the offset of the read. Sent again in a call of its own, the read waits for it. */

@@ -134,6 +134,8 @@ export type ApiFailure =
   /** The offset of a read is not committed yet, or there is no state at exactly this offset. */
   | {
       readonly kind: "offset-refused";
+      /** True for a position from a lost history (`lost-position.ts`). */
+      readonly isLost?: boolean;
       readonly message: string;
       readonly offset: number;
       readonly epoch: number;

@@ -15,12 +15,16 @@ import type { BatchPosition, RetainedOffsets, VoterSetEntry } from "../api/log-r
 import type { IdleRuns } from "../metadata/idle-runs.ts";
 import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import { positionAt } from "../reads/batch-positions.ts";
+import { lostPositionMessage } from "../reads/lost-position.ts";
 import { metadataRead, type RequiredAction } from "../reads/read-entry.ts";
 import { oldestReadableOffset, viewAtOffset } from "../reads/view-at-offset.ts";
 import { describeVoterSet, type StoredVoters, voterSetsBefore } from "../reads/voter-history.ts";
 
 /** A read needs a state or records that do not exist. The message is for the client. */
 export class UnreadableOffsetError extends Error {}
+
+/** The offset is from a lost history. */
+export class LostOffsetError extends UnreadableOffsetError {}
 
 export class Past {
   readonly #metadata: LocalMetadata;
@@ -66,8 +70,16 @@ export class Past {
     return { oldestOffset: oldestReadableOffset(this.#metadata), newestOffset, logStartOffset };
   }
 
+  /** Returns an offset that a client has sent. Throws a LostOffsetError if a restore has skipped it. */
+  requireNotLost(offset: number): number {
+    const message = lostPositionMessage(this.#metadata, { endOffset: offset + 1 });
+    if (message !== null) throw new LostOffsetError(message);
+    return offset;
+  }
+
   /** Throws an UnreadableOffsetError unless the state can be read at `offset`. */
   requireState(offset: number): void {
+    this.requireNotLost(offset);
     const found = viewAtOffset(this.#metadata, { kind: "at-offset", offset, anywhere: false });
     if (found instanceof ApiRefusal && "message" in found.reply) {
       throw new UnreadableOffsetError(found.reply.message);
@@ -118,7 +130,7 @@ export class Past {
 
   /** The time of the batch that ends at `offset`, also of the last one before the log; null for earlier ones. */
   timestampMsAt(offset: number): number | null {
-    const isCleaned = offset === this.logStartOffset - 1;
+    const isCleaned = offset >= 0 && offset === this.logStartOffset - 1;
     return (isCleaned ? this.lastCleanedRecord() : this.position(offset))?.timestampMs ?? null;
   }
 

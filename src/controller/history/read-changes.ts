@@ -35,8 +35,6 @@ export interface ChangePosition {
   readonly offset: number;
   /** The `nextIndex` of the previous part of that batch; 0 for its start. */
   readonly index: number;
-  /** The time of the previous batch, as the watcher has seen it; null if it is unknown. */
-  readonly timestampMs: number | null;
 }
 
 interface Part {
@@ -89,15 +87,12 @@ export class CommittedChanges {
   }
 }
 
-function batchesFrom(past: Past, { offset, timestampMs }: ChangePosition): Batch[] {
+function batchesFrom(past: Past, { offset }: ChangePosition): Batch[] {
   // A new leader may not know yet what its predecessor has committed.
   if (offset > past.offset + 1) return [];
   past.requireState(offset - 1);
   if (offset < past.logStartOffset)
     throw new UnreadableOffsetError(`Offset ${offset} is no longer in the log.`);
-  // A cluster that was restored or created again has other records at the same offsets.
-  if (timestampMs !== null && timestampMs !== past.timestampMsAt(offset - 1))
-    throw new UnreadableOffsetError(`The log has another batch at offset ${offset - 1}.`);
   return past.batches(offset, READ_BYTES);
 }
 

@@ -64,6 +64,7 @@ export const historyReads = {
     permission: readAllMetadata,
     *run(past, { resource, page }) {
       const start = page.after === null ? past.offset : new PositionReader(page.after).offset();
+      past.requireNotLost(start);
       const { oldestOffset: firstOffset } = past.retained();
       const found: HistoryEntry[] = [];
       let after = past.view(Math.min(start, past.offset));

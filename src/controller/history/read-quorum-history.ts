@@ -56,5 +56,6 @@ export const quorumHistoryReads = {
 /** Where a page of a list that goes back in the log ends, exclusive. */
 function endOffsetOf(past: Past, { after }: Page): number {
   const endOffset = past.offset + 1;
-  return after === null ? endOffset : Math.min(new PositionReader(after).offset(), endOffset);
+  if (after === null) return endOffset;
+  return Math.min(past.requireNotLost(new PositionReader(after).offset()), endOffset);
 }

@@ -21,7 +21,7 @@ export const timelineReads = {
     *run(past, read) {
       const wanted =
         read.timestampMs === null
-          ? (read.offset ?? past.offset)
+          ? past.requireNotLost(read.offset ?? past.offset)
           : yield* lastOffsetUntil(past, read.timestampMs);
       const batch = nearestBatch(past, wanted);
       const retained = past.retained();

@@ -20,8 +20,9 @@ import { AllowedNames } from "../authorization/allowed-names.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { tokenIdOf } from "../authorization/caller.ts";
 import type { Settings } from "../config/settings.ts";
+import { idsOfBrokersAhead } from "../health/broker-watch.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
-import { Past, UnreadableOffsetError } from "../history/past.ts";
+import { LostOffsetError, Past, UnreadableOffsetError } from "../history/past.ts";
 import type { ApachePeers } from "../quorum/apache-peers.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
 import type { QuorumParts } from "../quorum/quorum-description.ts";
@@ -307,7 +308,9 @@ export class ApiReads {
   }
 
   *#readAtOffset(authorized: AuthorizedRead, consistency: OffsetConsistency): Steps<ReadReply> {
-    const view = viewAtOffset(this.#parts.metadata, consistency);
+    // A read of a missing offset gets here only after a read barrier, which `quorate follow` does not have.
+    const isEndConfirmed = this.#parts.following === null;
+    const view = viewAtOffset(this.#parts.metadata, consistency, { isEndConfirmed });
     return view instanceof ApiRefusal ? view.reply : yield* this.#readView(authorized, view);
   }
 
@@ -335,6 +338,7 @@ export class ApiReads {
         plans: this.#plans,
         sessions: leadership.active?.scope.sessions,
         detector: leadership.active?.scope.detector,
+        aheadIds: () => idsOfBrokersAhead(this.#parts, view, nowMs),
         counts() {
           metadata.log.counter.onCommit(metadata.committedEndOffset);
           return metadata.log.counter.countsAt(offset, () => metadata.committedView(), nowMs);
@@ -352,7 +356,8 @@ export class ApiReads {
       return { kind: "result", result, json, offset, epoch };
     } catch (error) {
       if (error instanceof UnreadableOffsetError) {
-        return { kind: "offset-refused", message: error.message, offset, epoch };
+        const isLost = error instanceof LostOffsetError;
+        return { kind: "offset-refused", message: error.message, isLost, offset, epoch };
       }
       if (error instanceof MessageTooLargeError)
         return { kind: "refused", error: "POLICY_VIOLATION", message: RESULT_TOO_LARGE };

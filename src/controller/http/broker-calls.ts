@@ -8,6 +8,7 @@ import {
 } from "../../state/brokers/decide-maintenance.ts";
 import { decideChosenLeader, LEADER_CHOICE } from "../../state/partitions/decide-chosen-leader.ts";
 import type { ApiFailure } from "../api/api.ts";
+import { idsOfBrokersAhead } from "../health/broker-watch.ts";
 import { alterCluster } from "../reads/read-permissions.ts";
 import { CHANGE_TIMEOUT_MS, changeCall, withReply } from "./gateway-change.ts";
 
@@ -23,6 +24,7 @@ export const brokerCalls = {
       const { metadata, sessions, apachePeers } = active.scope;
       const decision = yield* decideMaintenance(change, metadata.view(), {
         mixedQuorum: apachePeers.isMixed ? apachePeers.description : null,
+        aheadIds: idsOfBrokersAhead(parts, metadata.view(), nowMs),
         isOverdue: (broker) => sessions.isOverdue(broker, nowMs),
       });
       // The check can take many events.

@@ -1,8 +1,10 @@
 /** Executes the gateway's reads of the log at the active controller, at once or after the next commit. */
 
+import { BoundedCache } from "../../base/bounded-cache.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";
 import type { MemoryPool } from "../../limits/memory-pool.ts";
+import type { ObserverGuard } from "../../raft/progress/observer-guard.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { Leadership } from "../active/leadership.ts";
 import type { ApiFailure } from "../api/api.ts";
@@ -16,8 +18,9 @@ import { CommittedChanges } from "../history/read-changes.ts";
 import type { IdleRuns } from "../metadata/idle-runs.ts";
 import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
+import { lostPositionMessage } from "../reads/lost-position.ts";
 import { CommittedLog, type LogRead, type LogReply } from "../reads/read-log.ts";
-import { logDenial } from "../reads/read-permissions.ts";
+import { isBroker, logDenial } from "../reads/read-permissions.ts";
 import type { ControllerMetrics } from "../reporting/controller-metrics.ts";
 import type { Scheduler } from "../scheduling/scheduler.ts";
 import type { Send } from "./call-entry.ts";
@@ -29,11 +32,13 @@ type Reply = Send<LogReply>;
 /** The name of the request in the log. */
 const READ_LOG = "Read log";
 const MAX_LOG_WAIT_MS = 30_000;
+const CACHED_TIMESTAMPS = 64;
 const NO_MEMORY =
   "The memory for waiting reads is exhausted. Retry later, or read without waiting.";
 
 export interface LogReadParts {
   readonly replica: Replica;
+  readonly guard: ObserverGuard;
   readonly metadata: LocalMetadata;
   readonly leadership: Leadership;
   readonly scheduler: Scheduler;
@@ -50,6 +55,8 @@ export class LogReads {
   readonly #log: CommittedLog;
   readonly #parkedLogReads: ParkedLogReads;
   readonly #changes = new CommittedChanges();
+  /** By offset. All waiting streams are at the same few positions. */
+  readonly #timestampsMs = new BoundedCache<number, number>(CACHED_TIMESTAMPS);
 
   constructor(parts: LogReadParts, parkedMemory: MemoryPool) {
     this.#parkedLogReads = new ParkedLogReads(parkedMemory);
@@ -145,17 +152,48 @@ export class LogReads {
       request,
       this.#parts.authentication.authenticate(request.sender, context),
     );
-    return caller instanceof ApiRefusal ? caller.reply : null;
+    return caller instanceof ApiRefusal
+      ? caller.reply
+      : this.#positionRefusal(request, caller, nowMs);
+  }
+
+  /** Refuses a position that is not one of this log, and reports a broker with such a position as ahead. */
+  #positionRefusal(request: LogRead, caller: Caller, nowMs: number): ApiFailure | null {
+    const { metadata, guard } = this.#parts;
+    const { fromOffset: endOffset, timestampMs = null, resumption } = request;
+    const { confirmedEndOffset, brokerId = null } = resumption ?? {};
+    const ownTimestampMs = timestampMs === null ? null : this.#timestampMsAt(endOffset - 1);
+    const message = lostPositionMessage(
+      metadata,
+      { endOffset, timestampMs },
+      { confirmedEndOffset, timestampMs: ownTimestampMs },
+    );
+    if (message === null) return null;
+    // At the start of the log the time comes from a snapshot, which another program may have written. So such a position only counts as cleaned.
+    const isProven = endOffset !== metadata.log.startOffset;
+    const isOfBroker = brokerId !== null && isBroker(caller);
+    const isLost = isProven && (!isOfBroker || guard.withholdWatch(brokerId, endOffset, nowMs));
+    const { committedEndOffset, epoch } = metadata;
+    return { kind: "offset-refused", message, isLost, offset: committedEndOffset - 1, epoch };
+  }
+
+  /** The time of the committed batch that contains an offset; null if it is unknown. */
+  #timestampMsAt(offset: number): number | null {
+    const cached = this.#timestampsMs.get(offset);
+    if (cached !== undefined) return cached;
+    const { metadata, budget } = this.#parts;
+    const found = new Past(metadata, budget, metadata.committedEndOffset - 1).timestampMsAt(offset);
+    return found === null ? null : this.#timestampsMs.set(offset, found);
   }
 
   /** Reads only what is committed at its start, so that no change after a revocation reaches the caller. */
   *#readChanges(request: LogRead, reply: Reply): Steps<void> {
     const { metadata, budget } = this.#parts;
     const { committedEndOffset: highWatermark, epoch } = metadata;
-    const { fromOffset: offset, index = 0, timestampMs = null } = request;
+    const { fromOffset: offset, index = 0 } = request;
     const past = new Past(metadata, budget, highWatermark - 1);
     try {
-      reply(yield* this.#changes.read(past, { offset, index, timestampMs }, epoch));
+      reply(yield* this.#changes.read(past, { offset, index }, epoch));
     } catch (error) {
       if (!(error instanceof UnreadableOffsetError)) throw error;
       reply({ kind: "offset-refused", message: error.message, offset: highWatermark - 1, epoch });
@@ -171,7 +209,8 @@ export class LogReads {
       const message = `Offset ${fromOffset} is no longer in the log. The log starts at ${startOffset}.`;
       return { kind: "offset-refused", message, offset: highWatermark - 1, epoch };
     }
-    return this.#log.read({ ...request, fromOffset }, { highWatermark, epoch });
+    const timestampMsAt = (offset: number) => this.#timestampMsAt(offset);
+    return this.#log.read({ ...request, fromOffset, timestampMsAt }, { highWatermark, epoch });
   }
 }
 

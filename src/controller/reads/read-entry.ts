@@ -37,6 +37,8 @@ export interface ReadContext {
         Pick<BrokerSessions, "isOverdue" | "maxHeartbeatAgeMs" | "metadataOffset">)
     | undefined;
   readonly detector?: Pick<FailureDetector, "canCheck"> | undefined;
+  /** The brokers with metadata from a lost history; none unless this controller is active. */
+  aheadIds(): number[];
   quorum(): QuorumDescription;
   /** The time of the batch at the offset of the read; null when the log no longer has it. */
   timestampMs(): number | null;

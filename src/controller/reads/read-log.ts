@@ -5,7 +5,7 @@ import { BoundedCache } from "../../base/bounded-cache.ts";
 import { once } from "../../base/once.ts";
 import { complete } from "../../base/steps.ts";
 import { DEFAULT_UNITS, WorkBudget, WorkCost } from "../../base/work-budget.ts";
-import { flag, type InputOf, integer, MAX_CALL_ITEMS } from "../../limits/call-input.ts";
+import { flag, type InputOf, int32, integer, MAX_CALL_ITEMS } from "../../limits/call-input.ts";
 import { readBatches } from "../../protocol/record-batch.ts";
 import { excessSize, MAX_PAGE_SIZE, SIZE_PER_STEP } from "../../state/model/text-size.ts";
 import { LOG_FILTER, type LogFilter } from "../api/api.ts";
@@ -41,7 +41,10 @@ export const LOG_READ = {
   filter: v.optional(LOG_FILTER),
   /** Only for the form `changes`: the rest of its `ChangePosition`. */
   index: v.optional(integer(0)),
+  /** The time of the batch with the offset before `fromOffset`, as the client has seen it. */
   timestampMs: v.optional(v.nullable(integer(Number.MIN_SAFE_INTEGER))),
+  /** For the first read after a Last-Event-ID: the end of the log by a linearizable read, and the broker of a watch. */
+  resumption: v.optional(v.object({ confirmedEndOffset: integer(0), brokerId: v.nullable(int32) })),
   /** Only for the form `changes`: the topics that the gateway passes on. They affect only the required permissions. */
   topics: v.optional(WATCHED_TOPICS),
   /** Whether the read may share a call with equal reads. The replies to all of them, also refusals, then arrive together. */
@@ -57,6 +60,8 @@ export interface LogReply {
   /** For `form: "changes"`. */
   readonly batches?: readonly BatchChanges[];
   readonly nextOffset: number;
+  /** For records with `together`: the time of the batch with the offset before `nextOffset`, if the log has it. */
+  readonly lastTimestampMs?: number | null;
   readonly logStartOffset: number;
   readonly highWatermark: number;
   readonly epoch: number;
@@ -73,6 +78,8 @@ interface LogRange {
   readonly filter?: LogFilter | undefined;
   /** True when equal reads share the reply, for which it gets its `json`. */
   readonly together?: boolean | undefined;
+  /** Gives a shared reply its `lastTimestampMs`. */
+  timestampMsAt?(offset: number): number | null;
 }
 
 /** The batches whose surrounding state is kept. A filter may load many rows of it. */
@@ -127,7 +134,12 @@ export class CommittedLog {
       MAX_DECODED,
     );
     this.#budget.spend(WorkCost.STEP * examined);
-    return this.#replies.set(key, together ? { ...reply, json: jsonOfLog(reply) } : reply);
+    if (!together) return this.#replies.set(key, reply);
+    const timed = {
+      ...reply,
+      lastTimestampMs: range.timestampMsAt?.(reply.nextOffset - 1) ?? null,
+    };
+    return this.#replies.set(key, { ...timed, json: jsonOfLog(timed) });
   }
 
   /** Releases the replies and states, which take much more memory than the log that they come from. */

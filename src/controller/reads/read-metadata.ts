@@ -24,6 +24,7 @@ import {
   topicOperations,
 } from "../authorization/authorization.ts";
 import { etagOf, topicEtag } from "./etag.ts";
+import { isLostOffset } from "./lost-position.ts";
 import { metadataRead, type ReadContext, topicVisibility } from "./read-entry.ts";
 import { describePartition } from "./read-lists.ts";
 import { describeCluster, filtered } from "./read-permissions.ts";
@@ -112,7 +113,7 @@ export const clusterReads = {
       const broker = view.broker(brokerId);
       const wait =
         broker && sessions ? heartbeatWait(view, sessions, broker, metadataOffset) : null;
-      return { broker, wait };
+      return { broker, wait, isOffsetLost: isLostOffset(view.logGaps(), metadataOffset) };
     },
   }),
   topics: metadataRead({

@@ -33,6 +33,11 @@ export function logDenial({ form, topics }: LogAccess, caller: Caller): ApiRefus
   return permissionDenial(onCluster(form === "raw" ? CLUSTER_ACTION : READ), caller);
 }
 
+/** Whether the caller has the permission of brokers. Logs no denial. */
+export function isBroker(caller: Caller): boolean {
+  return caller.authorize(onCluster(CLUSTER_ACTION), { quiet: true });
+}
+
 interface LogAccess {
   readonly form: "raw" | "records" | "changes";
   readonly topics?: readonly string[] | null | undefined;
@@ -71,7 +76,7 @@ export function permissionDenial(
   if (action === null) return null;
   // A broker can decode the raw log itself.
   const isLogRead = action.operation === READ && action.resourceType === ResourceType.CLUSTER;
-  if (isLogRead && caller.authorize(onCluster(CLUSTER_ACTION), { quiet: true })) return null;
+  if (isLogRead && isBroker(caller)) return null;
   return caller.authorize(action) ? null : denied(action);
 }
 

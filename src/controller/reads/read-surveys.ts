@@ -85,8 +85,12 @@ export const surveyReads = {
   "absent-brokers": metadataRead({
     input: {},
     permission: describeCluster,
-    run(view, _, { sessions, nowMs }) {
-      const absent = absentBrokers(view, (broker) => sessions?.isOverdue(broker, nowMs) ?? false);
+    run(view, _, { sessions, nowMs, aheadIds }) {
+      const absent = absentBrokers(
+        view,
+        (broker) => sessions?.isOverdue(broker, nowMs) ?? false,
+        aheadIds(),
+      );
       const absentIds = absent.map(({ brokerId }) => brokerId);
       const running = view.brokers().filter(({ brokerId }) => !absentIds.includes(brokerId));
       const agesMs = running.map((broker) => sessions?.maxHeartbeatAgeMs(broker, nowMs) ?? 0);
@@ -104,16 +108,21 @@ export const surveyReads = {
   }),
   /** `counts` includes the partitions that the caller may not see. */
   "stop-risks": metadataRead({
-    input: { brokerIds: listOf(int32), absentIds: listOf(int32), from: FROM },
+    input: {
+      brokerIds: listOf(int32),
+      absentIds: listOf(int32),
+      aheadIds: v.optional(listOf(int32)),
+      from: FROM,
+    },
     permission: describeCluster,
-    *run(view, { brokerIds, absentIds, from }, { caller }) {
+    *run(view, { brokerIds, absentIds, aheadIds = [], from }, { caller }) {
       const permission = (operation: number) =>
         visibilityById(view, {
           isVisible: (topic) => caller.authorize(onTopic(operation, topic), { quiet: true }),
         });
       const mayDescribe = permission(AclOperation.DESCRIBE);
       const mayDescribeConfigs = permission(AclOperation.DESCRIBE_CONFIGS);
-      const check = new StopCheck(view, brokerIds, absentIds);
+      const check = new StopCheck(view, brokerIds, { absentIds, aheadIds });
       const avoidable: NamedRisk[] = [];
       const unavoidable: NamedRisk[] = [];
       const search: Search = (position) => searchPartitions(view, brokerIds, position);

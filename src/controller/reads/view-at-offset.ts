@@ -7,6 +7,7 @@ import { ApiRefusal } from "../api/api-refusal.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import { positionAt } from "./batch-positions.ts";
+import { lostPositionMessage } from "./lost-position.ts";
 
 export type OffsetConsistency = Exclude<Consistency, { kind: "committed" }>;
 
@@ -21,15 +22,20 @@ export function hasOffset(metadata: LocalMetadata, { kind, offset }: OffsetConsi
   return kind === "at-offset" || hasMetadata(metadata.committedView());
 }
 
-/** Refuses an offset that is not committed, is inside a batch of the log, is pruned or precedes the first metadata. */
+/** Refuses an offset that is lost, is not committed, is inside a batch of the log, is pruned or precedes the first metadata. */
 export function viewAtOffset(
   metadata: LocalMetadata,
   { kind, offset }: OffsetConsistency,
+  { isEndConfirmed = false } = {},
 ): ViewAt | ApiRefusal {
   const { epoch } = metadata;
   const newest = metadata.committedEndOffset - 1;
-  const refuse = (message: string) =>
-    new ApiRefusal({ kind: "offset-refused", message, offset: newest, epoch });
+  const refuse = (message: string, more: { readonly isLost?: true } = {}) =>
+    new ApiRefusal({ kind: "offset-refused", message, offset: newest, epoch, ...more });
+  // A minimum comes from a response, so it was committed.
+  const log = isEndConfirmed && kind === "min-offset" ? { confirmedEndOffset: newest + 1 } : {};
+  const lost = lostPositionMessage(metadata, { endOffset: offset + 1 }, log);
+  if (lost !== null) return refuse(lost, { isLost: true });
   if (offset > newest) {
     return refuse(`Offset ${offset} is not committed yet. The last committed offset is ${newest}.`);
   }

@@ -19,7 +19,7 @@ export interface BrokerAhead {
   readonly brokerId: number;
   /** End (exclusive) of the broker's metadata log. */
   readonly endOffset: number;
-  /** The highest epoch that the broker reports. */
+  /** The highest epoch that the broker reports; -1 for a broker on HTTP. */
   readonly epoch: number;
 }
 
@@ -147,13 +147,27 @@ export class ObserverGuard {
   report(fetch: PendingFetch, nowMs: number, hasDiverged = false): void {
     const { replica, fetchOffset, epoch, lastFetchedEpoch } = fetch;
     const broker = { brokerId: replica.id, endOffset: fetchOffset, epoch };
-    if (replica.id < 0) return;
-    if (!this.#ahead.has(replica.id)) {
-      this.#expire(nowMs);
+    const divergedEpoch = hasDiverged ? lastFetchedEpoch : null;
+    if (replica.id >= 0) this.#add({ broker, lastFetchMs: nowMs, divergedEpoch });
+  }
+
+  /** Lists a broker on HTTP whose watch is from a lost history. Returns false if it is to get the quorum's metadata all the same. */
+  withholdWatch(brokerId: number, endOffset: number, nowMs: number): boolean {
+    if (this.#options.allowsTruncation) return false;
+    // A watch in the name of a stock broker must not erase what its fetches have shown.
+    if ((this.#ahead.get(brokerId)?.divergedEpoch ?? null) !== null) return true;
+    const broker = { brokerId, endOffset, epoch: -1 };
+    this.#add({ broker, lastFetchMs: nowMs, divergedEpoch: null });
+    return true;
+  }
+
+  #add(report: Report): void {
+    const { brokerId } = report.broker;
+    if (!this.#ahead.has(brokerId)) {
+      this.#expire(report.lastFetchMs);
       if (this.#ahead.size >= MAX_REPORTED) return;
     }
-    const divergedEpoch = hasDiverged ? lastFetchedEpoch : null;
-    this.#ahead.set(replica.id, { broker, lastFetchMs: nowMs, divergedEpoch });
+    this.#ahead.set(brokerId, report);
   }
 
   /** Whether a broker without metadata has to wait for a snapshot that contains all replica assignments so far. */

@@ -44,6 +44,8 @@ type MaintenanceChange = v.InferOutput<typeof MAINTENANCE_CHANGE>;
 interface MaintenanceContext {
   /** Says which voters are Apache controllers; null if none is. */
   readonly mixedQuorum: string | null;
+  /** The brokers with metadata from a lost history. */
+  readonly aheadIds: readonly number[];
   isOverdue(broker: BrokerState): boolean;
 }
 
@@ -94,10 +96,10 @@ export function* decideMaintenance(
 function* checking(
   { brokerId, allowsUnavoidable }: Extract<MaintenanceChange, { what: "enable" }>,
   view: MetadataView,
-  { isOverdue }: MaintenanceContext,
+  { isOverdue, aheadIds }: MaintenanceContext,
 ): Steps<Refusal | null> {
-  const absentIds = absentBrokers(view, isOverdue).map((absent) => absent.brokerId);
-  const check = new StopCheck(view, [brokerId], absentIds);
+  const absentIds = absentBrokers(view, isOverdue, aheadIds).map((absent) => absent.brokerId);
+  const check = new StopCheck(view, [brokerId], { absentIds, aheadIds });
   for (const at of view.partitionsOfBroker(brokerId)) {
     check.examine(at);
     yield;

@@ -17,7 +17,7 @@ import { completeReassignment } from "../partitions/partition-change.ts";
 /** A broker whose replicas do not count, although ISRs may still list it. */
 export interface AbsentBroker {
   readonly brokerId: number;
-  readonly reason: "maintenance" | "fenced" | "stopping" | "silent";
+  readonly reason: "ahead" | "maintenance" | "fenced" | "stopping" | "silent";
   /** Of its maintenance. */
   readonly holder: string | null;
 }
@@ -38,8 +38,11 @@ export type RiskCounts = Record<StopRisk["effect"] | "unavoidable", number>;
 export function absentBrokers(
   view: MetadataView,
   isOverdue: (broker: BrokerState) => boolean,
+  aheadIds: readonly number[],
 ): AbsentBroker[] {
+  const ahead = new SeededSet(aheadIds);
   function reasonOf(broker: BrokerState): AbsentBroker["reason"] | null {
+    if (ahead.has(broker.brokerId)) return "ahead";
     if (isInMaintenance(broker)) return "maintenance";
     if (broker.fenced) return "fenced";
     if (!isActive(view, broker.brokerId)) return "stopping";
@@ -55,6 +58,12 @@ export function absentBrokers(
 /** The sentences that one stop check gives as reasons. */
 export const MAX_STOP_REASONS = 20;
 
+interface OtherBrokers {
+  readonly absentIds: readonly number[];
+  /** The absent brokers that run with metadata from a lost history. */
+  readonly aheadIds: readonly number[];
+}
+
 export class StopCheck {
   /** Why the other replicas of the partitions with an avoidable risk do not count, with the remedies. */
   readonly reasons = new Set<string>();
@@ -63,12 +72,18 @@ export class StopCheck {
   readonly #minIsr: MinIsr;
   readonly #stopping: SeededSet<number>;
   readonly #absent: SeededSet<number>;
+  readonly #ahead: SeededSet<number>;
 
-  constructor(view: MetadataView, stoppingIds: readonly number[], absentIds: readonly number[]) {
+  constructor(
+    view: MetadataView,
+    stoppingIds: readonly number[],
+    { absentIds, aheadIds }: OtherBrokers,
+  ) {
     this.#view = view;
     this.#minIsr = new MinIsr(view);
     this.#stopping = new SeededSet(stoppingIds);
     this.#absent = new SeededSet([...stoppingIds, ...absentIds]);
+    this.#ahead = new SeededSet(aheadIds.filter((id) => !this.#stopping.has(id)));
   }
 
   /**
@@ -92,6 +107,12 @@ export class StopCheck {
     for (const id of partition.replicas) {
       if (this.reasons.size >= MAX_STOP_REASONS) return;
       if (this.#stopping.has(id) || remainingIsr.includes(id)) continue;
+      if (this.#ahead.has(id)) {
+        this.reasons.add(
+          `Broker ${id} has newer metadata than the quorum, and would not learn of a new leader or ISR: see docs/operating/faults.md#broker-ahead.`,
+        );
+        continue;
+      }
       const offline = offlineReason(this.#view, partition, id);
       const reservation = reservationOf(this.#view, id);
       if (reservation !== null) this.reasons.add(reservation);
@@ -122,10 +143,13 @@ export class StopCheck {
 
   /** The ELR does not count: its members acknowledge no writes. */
   #riskOf(at: PartitionAt): StopRisk | null {
-    if (!this.#isAffected(at)) return null;
     const { isr, replicas } = at.partition;
+    // Enough other replicas do not help: a broker that is ahead can be elected without learning of it, and cannot shrink an ISR.
+    const isStuck = replicas.some((id) => this.#ahead.has(id));
+    if (!isStuck && !this.#isAffected(at)) return null;
     const minIsr = this.#minIsr.of(at);
     const remainingIsr = isr.filter((id) => !this.#absent.has(id));
+    if (isStuck) return { effect: "offline", isUnavoidable: false, remainingIsr, minIsr };
     const effect = effectOf(remainingIsr, minIsr);
     if (effect === null) return null;
     const otherReplicas = replicas.filter((id) => !this.#stopping.has(id));

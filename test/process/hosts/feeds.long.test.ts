@@ -68,12 +68,12 @@ class Feed {
 
   /** The offsets of the received records, in order. */
   offsets(): number[] {
-    return [...this.text.matchAll(/^id: (\d+)\ndata: /gm)].map(([, offset]) => Number(offset));
+    return [...this.text.matchAll(/^id: (\d+)-\d+\ndata: /gm)].map(([, offset]) => Number(offset));
   }
 
   /** Whether the feed has reached an offset. The filter may have excluded the last records of a batch. */
   isPast(offset: number): boolean {
-    return [...this.text.matchAll(/^id: (\d+)$/gm)].some(([, id]) => Number(id) >= offset);
+    return [...this.text.matchAll(/^id: (\d+)-\d+$/gm)].some(([, id]) => Number(id) >= offset);
   }
 
   close(): void {

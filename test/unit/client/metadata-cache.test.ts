@@ -87,15 +87,16 @@ test("a cache drops an incomplete batch or image, and reports a new image as a d
   await cache.start();
   await vi.advanceTimersByTimeAsync(1000);
   expect(reported.slice(1)).toEqual([
-    { offset: 6, changes: [] },
+    { offset: 6, isImage: false, changes: [] },
     {
       offset: 9,
+      isImage: true,
       changes: [
         { before: topic("a"), after: null },
         { before: null, after: topic("c") },
       ],
     },
-    { offset: 12, changes: [{ before: topic("c"), after: topic("c", 3) }] },
+    { offset: 12, isImage: false, changes: [{ before: topic("c"), after: topic("c", 3) }] },
   ]);
   expect(gateway.seen.map(({ headers }) => headers.get("Last-Event-ID"))).toEqual([
     null,

@@ -13,6 +13,7 @@ export const COMMON_ERRORS: RouteErrors = {
   40101: "The token is missing or invalid.",
   40301: "The caller lacks the required permission.",
   40302: "The gateway requires no tokens, and the client is not on its machine.",
+  41001: "The position is from a lost history: the cluster was restored or created again.",
   41201: "The resource does not have an ETag of If-Match. The header ETag has the current one.",
   42201: "The Idempotency-Key was already used for another request.",
   42202: "The quorum has Apache voters, and accepts no Idempotency-Key.",
@@ -29,12 +30,17 @@ export function statusOf(errorCode: number): number {
   return errorCode === 50003 ? 503 : Number(String(errorCode).slice(0, 3));
 }
 
+function takesPosition({ query, headers = {} }: Route): boolean {
+  return "min_offset" in query || "offset" in query || "Last-Event-ID" in headers;
+}
+
 /** The error codes that a route can respond with, and what each one means there. */
 export function errorsOf(route: Route): RouteErrors {
   const common = [
     ...[400, 414, 40302, 50002],
     ...(route.permission === null ? [] : [40101, 40301, 42901, 42902, 42903, 50003, 50302]),
     ...(isClusterScoped(route) ? [404] : []),
+    ...(takesPosition(route) ? [41001] : []),
     ...(route.body === null ? [] : [413, 415]),
     ...(route.takesIdempotencyKey ? [42201, 42202] : []),
     ...(route.headers?.[IF_MATCH] === undefined ? [] : [41201]),

@@ -9,6 +9,7 @@ export type ErrorStatus =
   | 404
   | 405
   | 409
+  | 410
   | 412
   | 413
   | 414
@@ -147,6 +148,11 @@ export function explainedError(name: ErrorName, message: string): HttpError {
 
 export function badRequest(message: string): HttpError {
   return new HttpError(400, 400, message);
+}
+
+/** The client has seen records that this cluster has never had. */
+export function lostHistory(message: string): HttpError {
+  return new HttpError(410, 41001, message);
 }
 
 export function notFound(message: string): HttpError {

@@ -7,6 +7,7 @@ import {
   explainedError,
   HttpError,
   kafkaError,
+  lostHistory,
   unavailable,
 } from "../http/kafka-error.ts";
 import type { LeaderOutcome } from "./leader-client.ts";
@@ -77,7 +78,7 @@ export function replyError(reply: ApiReply): HttpError | null {
     case "precondition-failed":
       return preconditionFailed(reply.etag);
     case "offset-refused":
-      return badRequest(reply.message);
+      return reply.isLost ? lostHistory(reply.message) : badRequest(reply.message);
     default:
       return null;
   }

@@ -146,7 +146,7 @@ const changeIsrs = route({
     }));
     const request = { brokerId: id, brokerEpoch: BigInt(body.broker_epoch), topics };
     const response = await quorumClient.write("alterPartition", request, { idempotent: true });
-    await requireAccepted(quorumClient, id, response.errorCode);
+    await requireAccepted(quorumClient, { id, epoch: body.broker_epoch }, response.errorCode);
     const data = response.topics.flatMap(({ topicId, partitions }) =>
       partitions.map((result) => ({
         ...resultOf(topicId, result),
@@ -207,7 +207,7 @@ const assignDirectories = route({
     const response = await quorumClient.write("assignReplicasToDirs", request, {
       idempotent: true,
     });
-    await requireAccepted(quorumClient, id, response.errorCode);
+    await requireAccepted(quorumClient, { id, epoch: body.broker_epoch }, response.errorCode);
     const data = response.directories
       .flatMap(({ topics }) => topics)
       .flatMap(({ topicId, partitions }) => partitions.map((one) => resultOf(topicId, one)));
@@ -231,7 +231,7 @@ const allocateProducerIds = route({
     const id = call.params.broker_id;
     const request = { brokerId: id, brokerEpoch: BigInt(call.body.broker_epoch) };
     const response = await quorumClient.write("allocateProducerIds", request, { idempotent: true });
-    await requireAccepted(quorumClient, id, response.errorCode);
+    await requireAccepted(quorumClient, { id, epoch: call.body.broker_epoch }, response.errorCode);
     return call.ok({
       ...call.links.item("KafkaProducerIdBlock", [["brokers", id]]),
       first_producer_id: Number(response.producerIdStart),

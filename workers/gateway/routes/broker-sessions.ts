@@ -5,7 +5,7 @@ import { ErrorCode } from "../../../src/base/error-code.ts";
 import { type Uuid, uuidFromBytes } from "../../../src/base/uuid.ts";
 import type { RequestInit } from "../../../src/protocol/apis.ts";
 import type { HeartbeatWait } from "../../../src/state/brokers/heartbeat-wait.ts";
-import { badRequest, kafkaError, requireNoError } from "../http/kafka-error.ts";
+import { badRequest, kafkaError, lostHistory, requireNoError } from "../http/kafka-error.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import {
   areDistinct,
@@ -37,6 +37,8 @@ export const brokerEpoch = v.pipe(
 export const STALE_EPOCH = {
   40903:
     "The broker is not registered with this broker_epoch: another process has taken its id, or it was unregistered. The process must stop leading, and exit.",
+  41001:
+    "The cluster was restored to a time before this registration. The process keeps serving, and repeats the request.",
 };
 
 /** The registration of a broker; null without one. Throws 403 unless the caller has the permission of brokers. */
@@ -48,11 +50,17 @@ export async function registrationOf(quorumClient: QuorumClient, id: number) {
 /** Throws the error of a broker's request as a whole. For a stale epoch, the message says what is registered. */
 export async function requireAccepted(
   quorumClient: QuorumClient,
-  id: number,
+  { id, epoch }: { readonly id: number; readonly epoch: number },
   errorCode: number,
 ): Promise<void> {
   if (errorCode !== ErrorCode.STALE_BROKER_EPOCH) return requireNoError(errorCode, null);
-  const broker = await registrationOf(quorumClient, id);
+  // A broker epoch is the offset of its registration.
+  const read = { what: "broker-session", brokerId: id, metadataOffset: epoch } as const;
+  const { broker, isOffsetLost } = await quorumClient.read(read);
+  if (isOffsetLost && (broker === null || broker.epoch < epoch))
+    throw lostHistory(
+      `The registration of broker ${id} is from a lost history: the cluster was restored to an earlier time.`,
+    );
   throw kafkaError(
     "STALE_BROKER_EPOCH",
     broker === null
@@ -299,7 +307,7 @@ const heartbeat = route({
       cordonedLogDirs: body.cordoned_log_dirs ?? null,
     };
     const response = await quorumClient.write("brokerHeartbeat", request, { idempotent: true });
-    await requireAccepted(quorumClient, id, response.errorCode);
+    await requireAccepted(quorumClient, { id, epoch: body.broker_epoch }, response.errorCode);
     const { isFenced, shouldShutDown } = response;
     const isWaiting = !shouldShutDown && (isFenced || body.want_fence || body.want_shut_down);
     const { wait = null } = isWaiting

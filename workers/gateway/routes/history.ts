@@ -231,7 +231,10 @@ const diff = route({
   responses: {
     200: { description: "A page of changes, in log order.", schema: LOG_SCHEMAS.KafkaMetadataDiff },
   },
-  errors: { 400: "One of the offsets is inside a batch, not committed, or no longer retained." },
+  errors: {
+    400: "One of the offsets is inside a batch, not committed, or no longer retained.",
+    41001: "One of the offsets is from a lost history.",
+  },
   permission: READ_CLUSTER,
   async handle(call) {
     const { from: fromOffset, to: toOffset, type, omit_implied: omitsImplied } = call.query;

@@ -18,9 +18,10 @@ import { requiredAction } from "../routing/permission.ts";
 import { CLUSTER_ACTION, READ_CLUSTER, type Route, route } from "../routing/route.ts";
 import type { Call } from "../routing/route-context.ts";
 import { LOG_SCHEMAS } from "../schemas/log-schemas.ts";
+import { positionOfId } from "../streams/event-id.ts";
 import { imageStream } from "../streams/image-stream.ts";
 import { logFeed } from "../streams/log-feed.ts";
-import { positionOfId, watchStream } from "../streams/watch-stream.ts";
+import { watchStream } from "../streams/watch-stream.ts";
 
 type AnyCall = Call<unknown, unknown, unknown>;
 
@@ -191,19 +192,6 @@ function eventResponse({ context }: AnyCall, parts: NextPart): Response {
   });
 }
 
-const LAST_EVENT_ID = /^(0|[1-9]\d{0,15})$/;
-
-/** The offset at which an interrupted stream resumes; null for a new one. */
-function resumeOffset(call: AnyCall): number | null {
-  const header = call.context.req.header("last-event-id");
-  // Browsers may send an empty id before they have received an event.
-  if (header === undefined || header === "") return null;
-  if (LAST_EVENT_ID.test(header) && Number.isSafeInteger(Number(header))) {
-    return Number(header) + 1;
-  }
-  throw badRequest("Invalid Last-Event-ID. Allowed: the offset of a record.");
-}
-
 const feed = route({
   method: "GET",
   path: `${LOG}/feed`,
@@ -212,14 +200,14 @@ const feed = route({
   tag: "Log",
   summary: "Follow the log as Server-Sent Events",
   description:
-    "Sends one event for each committed record; the event id is the record's offset. The stream can end at any time: reconnect with Last-Event-ID, as browsers do.",
+    "Sends one event for each committed record; its id is the record's offset and timestamp_ms, joined by a dash. The stream can end at any time: reconnect with Last-Event-ID, as browsers do.",
   query: {
     offset: v.optional(offsetParameter("The first offset to read. Default: the end of the log.")),
     ...filterQuery,
   },
   headers: {
     "Last-Event-ID":
-      "The offset of the last record that the client received. The stream continues after it.",
+      "The id of the last event that the client received, or the offset of its record. The stream continues after it.",
   },
   responses: {
     200: {
@@ -235,13 +223,20 @@ const feed = route({
   async handle(call) {
     const options = filterOf(call.query);
     await call.quorumClient.authenticate(requiredAction(READ_CLUSTER));
-    const endOffset = await endOfLog(call);
-    const fromOffset = resumeOffset(call) ?? call.query.offset ?? endOffset;
-    if (fromOffset > endOffset) throw beyondEnd(fromOffset, endOffset);
-    // Throws for a cleaned offset. After an error inside the stream, clients would reconnect forever.
-    if (fromOffset < endOffset)
-      await call.quorumClient.log({ form: "records", fromOffset, maxRecords: 1, maxWaitMs: 0 });
-    const parts = logFeed(call.quorumClient, { fromOffset, toJson: recordJson, ...options });
+    const confirmedEndOffset = await endOfLog(call);
+    const resumed = positionOfId(call.context.req.header("last-event-id") ?? "", "a record");
+    const from = resumed ?? { offset: call.query.offset ?? confirmedEndOffset, timestampMs: null };
+    if (resumed === null && from.offset > confirmedEndOffset)
+      throw beyondEnd(from.offset, confirmedEndOffset);
+    const { asOf } = call.request;
+    const parts = await logFeed(call.quorumClient, {
+      from,
+      confirmedEndOffset,
+      toJson: recordJson,
+      ...options,
+    });
+    // A client whose stream breaks before the first event continues after Quorate-Offset.
+    call.request.asOf = asOf;
     return eventResponse(call, parts);
   },
 });
@@ -315,7 +310,7 @@ const watch = route({
   },
   headers: {
     "Last-Event-ID":
-      "The id of the last COMMIT that the client has applied, or the offset of its copy. The stream continues after it, or begins with an image if it cannot.",
+      "The id of the last COMMIT that the client has applied, or the offset of its copy. The stream continues after it, or begins with an image if the log was cleaned up to a later offset.",
   },
   responses: {
     200: {
@@ -330,9 +325,8 @@ const watch = route({
   async handle(call) {
     const { clusterId, quorumClient, query } = call;
     const filter = { brokerId: query.broker ?? null, topics: watchedTopics(query.topics) };
-    const resumed = positionOfId(call.context.req.header("last-event-id") ?? "");
-    // An offset beyond the log is from before a restore of the cluster.
-    const from = resumed !== null && resumed.offset <= (await endOfLog(call)) ? resumed : null;
+    const resumed = positionOfId(call.context.req.header("last-event-id") ?? "", "a COMMIT event");
+    const from = resumed && { ...resumed, confirmedEndOffset: await endOfLog(call) };
     return eventResponse(call, await watchStream(quorumClient, { clusterId, filter, from }));
   },
 });

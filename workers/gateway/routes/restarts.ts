@@ -7,6 +7,7 @@ import {
   MAX_HOLDER_LENGTH,
   RESTART_ADVICE,
 } from "../../../src/state/brokers/decide-maintenance.ts";
+import type { AbsentBroker } from "../../../src/state/brokers/stop-check.ts";
 import { isOkToStop, MAX_STOP_REASONS } from "../../../src/state/brokers/stop-check.ts";
 import type { BrokerState } from "../../../src/state/model/metadata-view.ts";
 import { badRequest, notFound, unavailable } from "../http/kafka-error.ts";
@@ -65,11 +66,7 @@ const checkStop = route({
     }
     request.pinReadOffset();
     const ids = selectedIds((await quorumClient.read({ what: "brokers" })).brokers, query);
-    const { counts, risks, reasons } = await readRisks(
-      quorumClient,
-      ids,
-      absent.map((one) => one.brokerId),
-    );
+    const { counts, risks, reasons } = await readRisks(quorumClient, ids, absent);
     return call.ok({
       ...call.links.singleton("KafkaStopCheck", `stop-check?broker_ids=${ids.join()}`),
       broker_ids: ids,
@@ -111,13 +108,21 @@ function selectedIds(
 async function readRisks(
   quorumClient: QuorumClient,
   ids: readonly number[],
-  absentIds: readonly number[],
+  absent: readonly AbsentBroker[],
 ) {
+  const absentIds = absent.map((one) => one.brokerId);
+  const aheadIds = absent.filter((one) => one.reason === "ahead").map((one) => one.brokerId);
   const counts = { offline: 0, "under-min-isr": 0, unavoidable: 0 };
   const avoidable: NamedRisk[] = [];
   const unavoidable: NamedRisk[] = [];
   const reasons = new Set<string>();
-  const parts = quorumClient.survey({ what: "stop-risks", brokerIds: ids, absentIds, from: null });
+  const parts = quorumClient.survey({
+    what: "stop-risks",
+    brokerIds: ids,
+    absentIds,
+    aheadIds,
+    from: null,
+  });
   for await (const part of parts) {
     counts.offline += part.counts.offline;
     counts["under-min-isr"] += part.counts["under-min-isr"];

@@ -18,7 +18,7 @@ const partitionAtRisk = v.strictObject({
 
 const absentBroker = v.strictObject({
   broker_id: int,
-  reason: v.picklist(["maintenance", "fenced", "stopping", "silent"]),
+  reason: v.picklist(["maintenance", "fenced", "stopping", "silent", "ahead"]),
   holder: v.pipe(v.nullable(v.string()), v.description("Of its maintenance.")),
 });
 

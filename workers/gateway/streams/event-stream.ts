@@ -45,7 +45,7 @@ export function eventStream(
       await wait(timers, THROTTLED_MS);
       return ": too many requests\n\n";
     }
-    // The token has expired or the permission was revoked, so the stream ends.
+    // The token has expired, the permission was revoked or the position is lost, so the stream ends.
     isOver = true;
     return `: ${error.status} ${error.message}\n\n`;
   }

@@ -7,16 +7,20 @@ import { BoundedCache } from "../../../src/base/bounded-cache.ts";
 import type { LogFilter } from "../../../src/controller/api/api.ts";
 import type { LogRecordJson } from "../../../src/controller/api/log-record.ts";
 import type { ApiReply } from "../../../src/controller/call-table.ts";
+import type { LogRead } from "../../../src/controller/reads/read-log.ts";
 import { MEMORY } from "../../../src/limits/limits.ts";
 import type { NextPart } from "../http/transfers.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
+import { eventId, type StreamPosition } from "./event-id.ts";
 import { eventStream, HEARTBEAT_MS } from "./event-stream.ts";
 
 const MAX_RECORDS = 500;
 const RETRY_MS = 1000;
 
 interface FeedOptions {
-  readonly fromOffset: number;
+  readonly from: StreamPosition;
+  /** The end of the log by a linearizable read. */
+  readonly confirmedEndOffset: number;
   readonly filter?: LogFilter;
   /** Must be the same function for all feeds, because they share encoded events. */
   toJson(record: LogRecordJson): object;
@@ -24,23 +28,34 @@ interface FeedOptions {
 
 const encoder = new TextEncoder();
 
-export function logFeed(quorumClient: QuorumClient, options: FeedOptions): NextPart {
-  const { filter, toJson } = options;
-  let nextOffset = options.fromOffset;
+/** Reads the first records before the response begins. After an error inside the stream, clients would reconnect forever. */
+export async function logFeed(quorumClient: QuorumClient, options: FeedOptions): Promise<NextPart> {
+  const { filter, toJson, confirmedEndOffset } = options;
+  let position = options.from;
+  async function read(how: Pick<LogRead, "maxRecords" | "maxWaitMs" | "resumption">) {
+    const reply = await quorumClient.log({
+      form: "records",
+      fromOffset: position.offset,
+      timestampMs: position.timestampMs,
+      together: true,
+      ...how,
+      ...(filter === undefined ? {} : { filter }),
+    });
+    // The log of a new leader, or of another cluster, can end before the position. The next stream tells them apart.
+    if (reply.highWatermark < position.offset) return null;
+    position = { offset: reply.nextOffset, timestampMs: reply.lastTimestampMs ?? null };
+    return reply;
+  }
+  const resumption = { confirmedEndOffset, brokerId: null };
+  const first = await read({ maxRecords: 1, maxWaitMs: 0, resumption });
   return eventStream(quorumClient.timers, {
-    opening: encoder.encode(`retry: ${RETRY_MS}\n\n`),
+    opening: encoder.encode(
+      `retry: ${RETRY_MS}\n\n${first === null ? "" : eventText(first, toJson)}`,
+    ),
     canEnd: () => true,
     async nextEvents() {
-      const reply = await quorumClient.log({
-        form: "records",
-        fromOffset: nextOffset,
-        maxRecords: MAX_RECORDS,
-        maxWaitMs: HEARTBEAT_MS,
-        together: true,
-        ...(filter === undefined ? {} : { filter }),
-      });
-      nextOffset = reply.nextOffset;
-      return eventsOf(reply, toJson);
+      const reply = await read({ maxRecords: MAX_RECORDS, maxWaitMs: HEARTBEAT_MS });
+      return reply && eventsOf(reply, toJson);
     },
   });
 }
@@ -52,19 +67,26 @@ const encodedEvents = new BoundedCache<string, Uint8Array>(MEMORY.httpCacheBytes
 
 function eventsOf(reply: LogReply, toJson: FeedOptions["toJson"]): Uint8Array {
   const { json } = reply;
-  if (json === undefined) return encodeEvents(reply, toJson);
+  if (json === undefined) return encoder.encode(eventText(reply, toJson));
   const cached = encodedEvents.get(json);
   if (cached !== undefined) return cached;
-  const events = encodeEvents(reply, toJson);
+  const events = encoder.encode(eventText(reply, toJson));
   return encodedEvents.set(json, events, json.length + events.length);
 }
 
-function encodeEvents({ records, nextOffset }: LogReply, toJson: FeedOptions["toJson"]) {
+function eventText(
+  { records, nextOffset, lastTimestampMs = null }: LogReply,
+  toJson: FeedOptions["toJson"],
+) {
   const events = records.map(
-    (record) => `id: ${record.offset}\ndata: ${JSON.stringify(toJson(record))}\n\n`,
+    (record) =>
+      `id: ${eventId(record.offset, record.timestampMs)}\ndata: ${JSON.stringify(toJson(record))}\n\n`,
   );
   const lastOffset = records.at(-1)?.offset ?? -1;
   // Moves the client's position past records that the filter left out, so that they are not read again after a reconnect.
-  const position = lastOffset + 1 < nextOffset ? `: heartbeat\nid: ${nextOffset - 1}\n\n` : "";
-  return encoder.encode(events.join("") + position || ": heartbeat\n\n");
+  const position =
+    lastOffset + 1 < nextOffset
+      ? `: heartbeat\nid: ${eventId(nextOffset - 1, lastTimestampMs)}\n\n`
+      : "";
+  return events.join("") + position || ": heartbeat\n\n";
 }

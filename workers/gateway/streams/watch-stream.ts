@@ -10,22 +10,23 @@ import {
   type WatchFilter,
 } from "../../../src/controller/api/watch.ts";
 import type { ChangePosition } from "../../../src/controller/history/read-changes.ts";
-import { badRequest, HttpError } from "../http/kafka-error.ts";
+import { HttpError } from "../http/kafka-error.ts";
 import type { NextPart } from "../http/transfers.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
+import { eventId, type StreamPosition } from "./event-id.ts";
 import { eventStream, HEARTBEAT_MS } from "./event-stream.ts";
 import { ITEMS_PER_PART, itemJson } from "./image-stream.ts";
 
 /** A stream ends regularly, and a broker's copy is not current until it has the next one. */
 const RETRY_MS = 100;
-/** The offset of a COMMIT, and the time of its batch. */
-const EVENT_ID = /^(\d{1,15})(?:-(\d{1,15}))?$/;
+
+type WatchPosition = ChangePosition & StreamPosition;
 
 interface WatchOptions {
   readonly clusterId: string;
   readonly filter: WatchFilter;
-  /** Null to begin with an image. */
-  readonly from: ChangePosition | null;
+  /** With the end of the log by a linearizable read. Null to begin with an image. */
+  readonly from: (StreamPosition & { readonly confirmedEndOffset: number }) | null;
 }
 
 /** An image of which the client has received a part. */
@@ -38,16 +39,7 @@ interface OpenImage {
 
 const encoder = new TextEncoder();
 
-/** The position after an event id; null for an empty one, which browsers may send. Throws 400 for an invalid one. */
-export function positionOfId(id: string): ChangePosition | null {
-  if (id === "") return null;
-  const [, offset, timestampMs] = EVENT_ID.exec(id) ?? [];
-  if (offset === undefined)
-    throw badRequest("Invalid Last-Event-ID. Allowed: the id or the offset of a COMMIT event.");
-  return positionAfter(Number(offset), timestampMs === undefined ? null : Number(timestampMs));
-}
-
-function positionAfter(lastOffset: number, timestampMs: number | null): ChangePosition {
+function positionAfter(lastOffset: number, timestampMs: number | null): WatchPosition {
   return { offset: lastOffset + 1, index: 0, timestampMs };
 }
 
@@ -71,7 +63,7 @@ class Watch {
   readonly #quorumClient: QuorumClient;
   readonly #options: WatchOptions;
   /** What the client receives next: a new image, the rest of one, or changes. */
-  #position: null | OpenImage | ChangePosition;
+  #position: null | OpenImage | WatchPosition;
   #isInTransaction = false;
   /** Whether the client has received items since the last COMMIT. */
   #hasUncommitted = false;
@@ -81,7 +73,7 @@ class Watch {
   constructor(quorumClient: QuorumClient, options: WatchOptions) {
     this.#quorumClient = quorumClient;
     this.#options = options;
-    this.#position = options.from;
+    this.#position = options.from && { ...options.from, index: 0 };
   }
 
   /** False inside an image, a batch or a transaction: a client could never get past one that is longer than a stream. */
@@ -131,11 +123,17 @@ class Watch {
     return events + this.#commit(offset, timestampMs);
   }
 
-  async #changes(position: ChangePosition, maxWaitMs: number): Promise<string> {
+  async #changes(position: WatchPosition, maxWaitMs: number): Promise<string> {
     const { offset: fromOffset, index, timestampMs } = position;
+    const { from, filter } = this.#options;
+    // Only the first read does not wait. The later ones must be equal for all watchers, so that they share a call.
+    const resumption =
+      from !== null && maxWaitMs === 0
+        ? { confirmedEndOffset: from.confirmedEndOffset, brokerId: filter.brokerId }
+        : undefined;
     const { batches = [], highWatermark } = await this.#quorumClient.log({
-      ...{ form: "changes", fromOffset, index, timestampMs, topics: this.#options.filter.topics },
-      ...{ maxRecords: 1, maxWaitMs, together: true },
+      ...{ form: "changes", fromOffset, index, timestampMs, topics: filter.topics },
+      ...{ maxRecords: 1, maxWaitMs, together: true, resumption },
     });
     this.isAheadOfLog = maxWaitMs > 0 && highWatermark < fromOffset;
     let events = "";
@@ -170,8 +168,7 @@ class Watch {
 
   #commit(offset: number, timestampMs: number | null): string {
     this.#hasUncommitted = false;
-    const id = timestampMs === null || timestampMs < 0 ? offset : `${offset}-${timestampMs}`;
-    return `id: ${id}\n${event({ type: "COMMIT", offset })}`;
+    return `id: ${eventId(offset, timestampMs)}\n${event({ type: "COMMIT", offset })}`;
   }
 }
 

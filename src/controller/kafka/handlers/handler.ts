@@ -9,6 +9,7 @@ import { encodeAhead } from "../../../protocol/codec.ts";
 import type { NewRecord } from "../../../protocol/metadata-record.ts";
 import { RESPONSE_TOO_LARGE } from "../../../protocol/schema/encoded-arrays.ts";
 import type { Schema } from "../../../protocol/schema/schema.ts";
+import type { ObserverGuard } from "../../../raft/progress/observer-guard.ts";
 import type { Replica } from "../../../raft/replica.ts";
 import type { Decision } from "../../../state/model/decision.ts";
 import type { MetadataView } from "../../../state/model/metadata-view.ts";
@@ -48,6 +49,7 @@ export interface RequestContext extends Turn {
 
 /** What the kinds of handlers in this file use. The functions that they call get a `DecisionScope` or a `ReadScope`. */
 export interface HandlerParts {
+  readonly guard: ObserverGuard;
   readonly settings: Settings;
   readonly replica: Replica;
   readonly metadata: LocalMetadata;

@@ -61,7 +61,7 @@ export class Subscriber {
 
   /** The last received offset. */
   get position(): number {
-    return Number(this.#lastEventId ?? -1);
+    return Number.parseInt(this.#lastEventId ?? "-1", 10);
   }
 
   start(): void {

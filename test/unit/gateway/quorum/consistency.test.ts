@@ -153,18 +153,19 @@ test("a batched read does not wait for an offset that the controller lacks", asy
   expect(gateway.cluster.nowMs).toBe(before);
 });
 
-test("an offset beyond the end of the log gets 400", async () => {
+test("an offset beyond the end of the log is refused, and as a minimum counts as lost", async () => {
   const offset = await create("t");
-  for (const parameter of ["min_offset", "at_offset"]) {
-    const answer = await gateway.get(`/topics?${parameter}=${offset + 100}`);
-    expect(answer.status).toBe(400);
-    expect(answer.body.message).toMatch(
-      new RegExp(
-        `^Offset ${offset + 100} is not committed yet. The last committed offset is \\d+.$`,
-      ),
-    );
-    expect(offsetOf(answer)).toBeGreaterThanOrEqual(offset);
-  }
+  const exact = await gateway.get(`/topics?at_offset=${offset + 100}`);
+  const minimum = await gateway.get(`/topics?min_offset=${offset + 100}`);
+  expect([offsetOf(exact), offsetOf(minimum)]).toEqual([offset, offset]);
+  expect(exact.body).toEqual({
+    error_code: 400,
+    message: `Offset ${offset + 100} is not committed yet. The last committed offset is ${offset}.`,
+  });
+  expect(minimum.body).toEqual({
+    error_code: 41001,
+    message: `Offset ${offset + 100} is from a lost history: the last committed offset of this cluster is ${offset}.`,
+  });
 });
 
 test("at_offset reads the metadata as of an offset, including topics that were deleted later", async () => {

@@ -33,7 +33,7 @@ interface Event {
 function eventsIn(text: string): Event[] {
   const blocks = text.split("\n\n").slice(0, -1);
   return blocks.flatMap((block) => {
-    const id = block.match(/^id: (\d+)$/m)?.[1];
+    const id = block.match(/^id: (\d+)-\d+$/m)?.[1];
     const data = block.match(/^data: (.*)$/m)?.[1];
     return id === undefined
       ? []
@@ -64,7 +64,7 @@ async function createTopic(topic_name: string, more: object = {}): Promise<numbe
   return Number(created.headers.get("Quorate-Offset"));
 }
 
-test("the log feed from offset 0 has every record with its offset as the event id", async () => {
+test("the log feed from offset 0 has every record with its offset in the event id", async () => {
   const lastOffset = await createTopic("t", { partitions_count: 3 });
   const response = await feed("?offset=0");
   expect(response.headers.get("Content-Type")).toBe("text/event-stream");

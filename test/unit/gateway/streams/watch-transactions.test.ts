@@ -10,7 +10,7 @@ import { LocalMetadata } from "../../../../src/controller/metadata/local-metadat
 import { encodeRecord, type NewRecord } from "../../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readBatch } from "../../../../src/protocol/record-batch.ts";
 import type { QuorumClient } from "../../../../workers/gateway/quorum/quorum-client.ts";
-import { positionOfId, watchStream } from "../../../../workers/gateway/streams/watch-stream.ts";
+import { watchStream } from "../../../../workers/gateway/streams/watch-stream.ts";
 import { MemoryLog } from "../../../support/memory-log.ts";
 import { MemoryVersionedStore } from "../../../support/memory-versioned-store.ts";
 
@@ -49,13 +49,13 @@ async function watched(text: string): Promise<string> {
   const past = new Past(metadata, new WorkBudget(), metadata.committedEndOffset - 1);
   const changes = new CommittedChanges();
   const log = async ({ fromOffset: offset }: { fromOffset: number }) => {
-    const reply = complete(changes.read(past, { offset, index: 0, timestampMs: null }, 1));
+    const reply = complete(changes.read(past, { offset, index: 0 }, 1));
     return { ...reply, batches: reply.batches?.slice(0, 1) };
   };
   const options = {
     clusterId: "c",
     filter: { brokerId: null, topics: null },
-    from: positionOfId("0"),
+    from: { offset: 1, timestampMs: null, confirmedEndOffset: past.offset + 1 },
   };
   const next = await watchStream({ log } as unknown as QuorumClient, options);
   let events = "";

@@ -112,11 +112,16 @@ describe("a watch", () => {
 
   test.each([
     ["beyond the log", (offset: number) => `${offset + 1}`],
-    ["inside a batch", (offset: number) => `${offset - 1}`],
     ["of another log", (offset: number) => `${offset}-1`],
-  ])("begins with an image for a position %s", async (_, idOf) => {
+  ])("refuses a position %s", async (_, idOf) => {
+    const headers = { "Last-Event-ID": idOf(await createTopic("a")) };
+    const { status, body } = await gateway.ask("GET", "/watch", undefined, headers);
+    expect([status, body.error_code]).toEqual([410, 41001]);
+  });
+
+  test("begins with an image for a position inside a batch", async () => {
     const offset = await createTopic("a");
-    const names = await (await watch("", { "Last-Event-ID": idOf(offset) })).names();
+    const names = await (await watch("", { "Last-Event-ID": `${offset - 1}` })).names();
     expect([names[0], names.at(-1)]).toEqual(["IMAGE", `COMMIT ${offset}`]);
   });
 

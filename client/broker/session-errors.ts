@@ -1,0 +1,28 @@
+/** What the errors of its requests mean for a broker session. */
+
+import { isDenial } from "../cache/metadata-cache.ts";
+import { QuorateError } from "../http/quorate-error.ts";
+
+const STALE_BROKER_EPOCH = 40903;
+const DUPLICATE_REGISTRATION = 40904;
+
+/** Whether a refused registration can succeed later. */
+export function isTemporary(error: unknown): boolean {
+  if (!(error instanceof QuorateError)) return false;
+  const { status, errorCode } = error;
+  return errorCode === DUPLICATE_REGISTRATION || status === null || status === 429 || status >= 500;
+}
+
+/** An error that is not from a request comes from a listener of the program. */
+export function isFinal(error: unknown): boolean {
+  if (!(error instanceof QuorateError)) return true;
+  return error.errorCode === STALE_BROKER_EPOCH || isDenial(error);
+}
+
+/** Adds to the refusal of a broker's watch what its operator has to know. */
+export function aheadError(error: QuorateError): QuorateError {
+  return new QuorateError(
+    `${error.message} This broker keeps serving, but gets no further metadata. Before you restart it, read docs/getting-started/write-a-broker.md#after-a-restore.`,
+    error,
+  );
+}
