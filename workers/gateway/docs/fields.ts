@@ -3,7 +3,7 @@
 /** The integers that have 32 bits in Kafka's protocol, and the lists of them. */
 export const INT32_FIELDS: ReadonlySet<string> = new Set(
   `added_ids adding_replicas broker_id broker_ids controller_id controller_ids elr empty_controller_ids epoch error_code features
-  finalized_level from_replicas gateway_controller_id granting_voter_ids isr iterations last_known_elr leader_epoch leader_id
+  finalized_level first_epoch from_replicas gateway_controller_id granting_voter_ids isr iterations last_known_elr leader_epoch leader_id
   leader_recovery_state leaving_broker_ids level log_end_epoch max_moves_per_broker max_supported_level max_version
   min_supported_level min_version moved_ids partition_epoch partition_id partitions_count port remaining_isr removed_ids
   removing_replicas replica_id replica_ids replicas_assignments replication_factor replication_factors to_broker_ids to_replicas voted_id
