@@ -66,6 +66,8 @@ const SENTENCES: Readonly<Record<string, (event: LogEvent) => string | null>> = 
     `controller ${controllerId} deleted snapshot ${endOffset} (${reason})`,
   "log-cleaned": ({ controllerId, startOffset, reason }) =>
     `controller ${controllerId} deleted the log before offset ${startOffset} (${reason})`,
+  "space-freed": ({ controllerId, freedBytes, oldestOffset }) =>
+    `controller ${controllerId} freed ${freedBytes} bytes of its full storage; its history starts at offset ${oldestOffset}`,
   "rebuild-started": ({ controllerId, startOffset }) =>
     `controller ${controllerId} rebuilds its state from ${startOffset === 0 ? "the log" : `snapshot ${startOffset}`}`,
   "rebuild-finished": ({ controllerId, durationMs }) =>

@@ -96,7 +96,8 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
   },
   "disk-full": {
     cause: "The disk is full.",
-    remedy: "Free some space, but delete no file of the data folder. The controller then returns.",
+    remedy:
+      "The controller deletes its history. If the fault remains, free some space, but delete no file of the data folder. The controller then returns.",
   },
   "disk-read-only": {
     cause: "The file system or the database file is read-only.",

@@ -12,8 +12,24 @@ export type SqlValue = string | number | Uint8Array | null;
 /** One row of a result, by column name. */
 export type Row = Record<string, SqlValue>;
 
+/** Pages that deletions have freed count as free, although the file does not shrink. */
+export interface DatabaseSpace {
+  readonly usedBytes: number;
+  /** The room up to the size limit of the database; Infinity if only the disk limits it. */
+  readonly freeBytes: number;
+}
+
+/** A database, or stores in one. Those in the memory of a test have no size. */
+export interface Measurable {
+  space?(): DatabaseSpace;
+}
+
+export function spaceOf(database: Measurable): DatabaseSpace {
+  return database.space?.() ?? { usedBytes: 0, freeBytes: Number.POSITIVE_INFINITY };
+}
+
 /** Synchronous SQL over one database. */
-export interface Sql {
+export interface Sql extends Measurable {
   /** Runs a statement and ignores its rows. Without parameters, `statement` may contain several statements. */
   exec(statement: string, ...params: SqlValue[]): void;
   /** Runs one statement and returns all its rows. The caller must limit their number. */

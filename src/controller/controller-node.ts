@@ -143,6 +143,8 @@ export class QuorumNode implements OpenNode {
       config: this.#config,
       document: options.document ?? null,
       salvaged: options.salvaged ?? null,
+      events: this.#events,
+      budget: this.#budget,
       faults: this.#faults,
       peerMessages: this.#peerMessages,
       clones: this.#clones,
@@ -160,7 +162,7 @@ export class QuorumNode implements OpenNode {
       parts: () => this.#parts,
       onFormatted: (stores, atMs) => this.#open(stores, { damage: null, isRestart: false }, atMs),
     });
-    this.#storage.start(options.damage ?? null, options.lostStorage ?? null, nowMs);
+    this.#storage.start(options);
     // Only a repair opens the storage again.
     isStorageComplete = false;
   }
@@ -209,7 +211,7 @@ export class QuorumNode implements OpenNode {
   }
 
   knownQuorum(): KnownQuorum {
-    const { recovery } = this.#storage;
+    const { recovery, spaceRecovery } = this.#storage;
     const quorum = this.#parts?.replica ?? recovery;
     const ids = [
       ...(quorum?.voters().map(({ id }) => id) ?? []),
@@ -222,7 +224,7 @@ export class QuorumNode implements OpenNode {
     return {
       clusterId: this.#document?.clusterId ?? null,
       generation: generationOf(this.#origin.of(this.#document)),
-      isEmpty: recovery?.isEmpty ?? !this.#parts?.log.endOffset,
+      isEmpty: recovery?.isEmpty ?? (spaceRecovery === null && !this.#parts?.log.endOffset),
       isFollower: this.#document?.isFollower,
       endpoints: new Map(this.#document?.isFollower ? [] : endpoints),
       logEnd: this.#parts ? endOf(this.#parts.log) : undefined,
@@ -230,7 +232,7 @@ export class QuorumNode implements OpenNode {
   }
 
   get #document(): FormatDocument | null {
-    return this.#parts?.settings.document ?? this.#storage.recovery?.document ?? null;
+    return this.#parts?.settings.document ?? this.#storage.document;
   }
 
   pendingCount(): number {
@@ -239,9 +241,8 @@ export class QuorumNode implements OpenNode {
 
   nextDeadlineMs(): number {
     if (this.#parts === null) {
-      const recoveryMs = this.#storage.recovery?.nextDeadlineMs() ?? Number.POSITIVE_INFINITY;
       return Math.min(
-        recoveryMs,
+        this.#storage.nextDeadlineMs(),
         this.#peerWatch.nextDeadlineMs(),
         this.#connections.nextDeadlineMs(),
       );

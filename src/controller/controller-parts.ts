@@ -115,7 +115,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
   const logs = { events, faults, denials: new DenialLog(), audit: new AuditLog() };
   const quorum = { replica, guard, metadata, leadership, scheduler, peerMessages, apachePeers };
   const listenerChecks = listenerChecksOf(settings, options);
-  const idleRuns = idleRunsOf(settings, log, options);
+  const idleRuns = idleRunsOf(settings, stores.log, options);
   const core = { settings, clock, idleRuns, budget, memory, prng, metrics, ...quorum, ...logs };
   const callers = new Callers(core);
   const authentication = new ApiAuthentication({ ...core, callers });
@@ -125,7 +125,7 @@ export function createParts(stores: NodeStores, document: FormatDocument, option
     nowMs,
   );
   const storageTasks = new StorageTasks(
-    { ...core, config: config.snapshots, log: stores.log, state, snapshots, verification },
+    { ...core, ...stores, config: config.snapshots, state, snapshots, verification },
     nowMs,
   );
   const elections = new ElectionHistory();
@@ -165,13 +165,15 @@ function listenerChecksOf({ document, membership }: Settings, { checksListeners 
   return new ListenerChecks(checksListeners && !document.isFollower ? { advertisedHost } : null);
 }
 
-/** The index reads the whole log after each start, so a log without periodic NoOpRecords gets none. */
-function idleRunsOf({ document, config }: Settings, log: ApplyingLog, options: BuildOptions) {
-  const isPeriodic = document.isFollower === true || config.metadataMaxIdleIntervalMs > 0;
-  const { apachePeers } = options.peerMessages;
+/**
+ * The index passes over the whole log after each start, which Cloudflare bills. On a machine the log can have periodic NoOpRecords
+ * whatever the property says: those of Apache's controllers, also after a migration.
+ */
+function idleRunsOf({ document, config }: Settings, log: NodeStores["log"], options: BuildOptions) {
+  const isPeriodic = !isHosted(document) || config.metadataMaxIdleIntervalMs > 0;
   // A voter that has postponed its repair is needed for an election. Reading the damaged part would stop it again.
   const isIntact = options.damage === null;
-  return new IdleRuns(log, options.budget, () => isIntact && (isPeriodic || apachePeers.wasMixed));
+  return new IdleRuns(log, options.budget, () => isIntact && isPeriodic);
 }
 
 /** What Raft needs to know from the connections to other controllers. */

@@ -38,7 +38,7 @@ export interface CalledNode {
   readonly config: ControllerConfig;
   readonly metrics: ControllerMetrics;
   readonly faults: Faults;
-  readonly storage: Pick<NodeStorage, "recovery">;
+  readonly storage: Pick<NodeStorage, "recovery" | "document">;
   readonly connections: { readonly size: number };
   /** Null while the controller recovers. */
   opened(): OpenStores | null;
@@ -149,8 +149,8 @@ function statusOf(node: CalledNode, nowMs: number): ControllerStatus {
   const quorum = parts?.replica ?? storage.recovery;
   return {
     controllerId,
-    document: parts?.settings.document ?? storage.recovery?.document ?? null,
-    role: parts?.replica.role ?? (storage.recovery === null ? "unformatted" : RECOVERING),
+    document: parts?.settings.document ?? storage.document,
+    role: parts?.replica.role ?? (node.opened() === null ? RECOVERING : "unformatted"),
     leaderId: parts?.replica.leaderId ?? -1,
     epoch: parts?.replica.epoch ?? 0,
     highWatermark: parts?.replica.highWatermark ?? -1,

@@ -187,6 +187,8 @@ export interface NodeOptions {
   faultCounts?: FaultCounts | undefined;
   /** The damage that has ended the previous node on this database. This one repairs it. */
   damage?: Damage | undefined;
+  /** A full database or disk has ended the previous node. This one deletes the history before it opens. */
+  wasFull?: boolean | undefined;
   /**
    * Why the host has replaced the database with an empty one. A controller that is not formatted then recovers from the other
    * voters, and refuses to be formatted.

@@ -1,6 +1,8 @@
-/** Opens the storage of a controller, and repairs it when it is damaged (docs/internals/damage.md). */
+/** Opens the storage of a controller, makes room when it is full, and repairs it when it is damaged (docs/internals/damage.md). */
 
 import { type Damage, DamageError, type StoragePart } from "../base/damage-error.ts";
+import { spaceOf } from "../base/sql.ts";
+import type { WorkBudget } from "../base/work-budget.ts";
 import { type Voter, VoterSet } from "../raft/membership/voter-set.ts";
 import { endOf } from "../raft/storage/raft-log.ts";
 import { Snapshots } from "../raft/storage/snapshots.ts";
@@ -13,8 +15,10 @@ import type { Faults } from "./health/faults.ts";
 import type { PeerMessages } from "./health/peer-messages.ts";
 import { Recovery } from "./health/recovery.ts";
 import type { Remains } from "./health/recovery-rules.ts";
-import type { Salvaged } from "./node-event.ts";
+import type { NodeOptions, Salvaged } from "./node-event.ts";
 import type { Database, NodeStores } from "./node-stores.ts";
+import type { EventLog } from "./reporting/event-log.ts";
+import { isNearlyFull, SpaceRecovery } from "./storage/space-recovery.ts";
 
 const FAULT_OF_PART: Readonly<Record<StoragePart, FaultName>> = {
   state: "state-damaged",
@@ -36,6 +40,8 @@ interface NodeStorageOptions {
   /** `NodeOptions.salvaged` */
   readonly salvaged: Salvaged | null;
   readonly faults: Faults;
+  readonly events: EventLog;
+  readonly budget: WorkBudget;
   readonly peerMessages: PeerMessages;
   readonly clones: CloneWatch;
   /** Creates the controller on its stores. `postponed` is damage that remains for now. Can throw a DamageError. */
@@ -45,27 +51,47 @@ interface NodeStorageOptions {
 export class NodeStorage {
   readonly #options: NodeStorageOptions;
   #recovering: { readonly recovery: Recovery; readonly damage: Damage } | null = null;
+  #spaceRecovery: SpaceRecovery | null = null;
 
   constructor(options: NodeStorageOptions) {
     this.#options = options;
   }
 
-  /** Null while the storage is open. */
+  /** Null unless damage keeps the storage closed. */
   get recovery(): Recovery | null {
     return this.#recovering?.recovery ?? null;
   }
 
-  /** Opens the storage or begins a recovery. For the arguments see `NodeOptions`. */
-  start(damage: Damage | null, lostStorage: string | null, nowMs: number): void {
+  /** Null unless a lack of room keeps the storage closed. */
+  get spaceRecovery(): SpaceRecovery | null {
+    return this.#spaceRecovery;
+  }
+
+  /** The format of a closed storage; null if it is open, or the format is lost. */
+  get document(): FormatDocument | null {
+    return (this.recovery ?? this.#spaceRecovery)?.document ?? null;
+  }
+
+  /** Opens the storage or begins a recovery. */
+  start({ damage, lostStorage, wasFull = false, nowMs }: NodeOptions): void {
     const { database } = this.#options;
-    const isLost = lostStorage !== null && verified(() => database.formats().load()) === null;
+    const isLost = lostStorage != null && verified(() => database.formats().load()) === null;
     const found = isLost ? ({ part: "database", detail: lostStorage } as const) : damage;
-    if (found === null) this.#open(null, nowMs);
-    else this.#repair(found, null, nowMs);
+    const failure = found ?? verified(() => this.#openIfRoom(wasFull, nowMs));
+    if (failure) this.#repair(failure, null, nowMs);
+  }
+
+  nextDeadlineMs(): number {
+    if (this.#spaceRecovery !== null) return 0;
+    return this.recovery?.nextDeadlineMs() ?? Number.POSITIVE_INFINITY;
   }
 
   /** To be called after each batch of events. */
   settle(nowMs: number): void {
+    if (this.#spaceRecovery?.settle(nowMs)) {
+      this.#spaceRecovery = null;
+      this.#open(null, nowMs);
+    }
     if (this.#recovering === null) return;
     const { recovery, damage } = this.#recovering;
     const outcome = recovery.settle(nowMs);
@@ -88,6 +114,13 @@ export class NodeStorage {
     database.elections().save(outcome.election);
     this.#recovering = null;
     this.#options.open(database.stores(), null, nowMs);
+  }
+
+  #openIfRoom(wasFull: boolean, nowMs: number): undefined {
+    const stores = this.#formatted(this.#options.database.stores());
+    const document = wasFull || isNearlyFull(spaceOf(stores)) ? stores.formats.load() : null;
+    if (document === null) this.#options.open(stores, null, nowMs);
+    else this.#spaceRecovery = new SpaceRecovery(stores, document, this.#options);
   }
 
   #open(postponed: Damage | null, nowMs: number): void {

@@ -1,7 +1,7 @@
 /** The persistent state of a controller: five stores, which change together in the transaction of an event. */
 
 import { DamageError } from "../base/damage-error.ts";
-import type { Sql } from "../base/sql.ts";
+import { type Measurable, type Sql, spaceOf } from "../base/sql.ts";
 import {
   discardElection,
   type ElectionStore,
@@ -15,9 +15,10 @@ import { SqlVersionedStore } from "../state/table/sql-versioned-store.ts";
 import type { VersionedStore } from "../state/table/versioned-store.ts";
 import { type BufferLimits, WriteBehindStore } from "../state/table/write-behind-store.ts";
 import { discardFormat, type FormatStore, SqlFormatStore } from "./format-store.ts";
+import { SpaceReserve } from "./storage/space-reserve.ts";
 import { type ScrubPositionStore, SqlScrubPositionStore } from "./verification/scrub-position.ts";
 
-export interface NodeStores {
+export interface NodeStores extends Measurable {
   readonly formats: FormatStore;
   readonly elections: ElectionStore;
   readonly log: StoredLog;
@@ -25,6 +26,7 @@ export interface NodeStores {
   readonly state: VersionedStore;
   /** Without it, a scrub begins again after each start. */
   readonly scrubPositions?: ScrubPositionStore;
+  readonly reserve?: SpaceReserve;
 }
 
 /** Creates the stores, and deletes their content for a repair. Creating a store can throw a DamageError. */
@@ -57,7 +59,13 @@ export function sqlStores(sql: Sql, limits?: BufferLimits): NodeStores {
   const stores = sqlSourceStores(sql);
   const state = new WriteBehindStore(new SqlVersionedStore(sql), limits);
   requireRecords(stores.log, state.replayFrom);
-  return { ...stores, state, scrubPositions: new SqlScrubPositionStore(sql) };
+  return {
+    ...stores,
+    state,
+    scrubPositions: new SqlScrubPositionStore(sql),
+    reserve: new SpaceReserve(sql),
+    space: () => spaceOf(sql),
+  };
 }
 
 /** Like `sqlStores`, without the state, which is derived from the others. */

@@ -10,7 +10,7 @@ import { crc32c } from "../base/crc32c.ts";
 import { MalformedError } from "../base/malformed-error.ts";
 
 /** Length of the batch header. */
-const BATCH_OVERHEAD_BYTES = 61;
+export const BATCH_OVERHEAD_BYTES = 61;
 /** Length of the fields that batchLength does not include. */
 export const LENGTH_PREFIX_BYTES = 12;
 const CRC_POSITION = 17;

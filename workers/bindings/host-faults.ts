@@ -45,6 +45,11 @@ export class HostFaults {
     return !this.#isRunning || this.#faults.current.length > 0;
   }
 
+  /** Whether a write has failed for lack of space, and none has succeeded since. */
+  get isDiskFull(): boolean {
+    return this.#faults.has("disk-full");
+  }
+
   /** Records the start of an object. Returns whether it replaces an earlier one. */
   onStart(nowMs: number): boolean {
     if (this.#isRunning) this.onFailure(UNEXPLAINED, nowMs);

@@ -5,7 +5,11 @@ import { errorText, logLine } from "./log.ts";
 import { checkSqlLimits } from "./sql-limits.ts";
 
 /** The SQL interface of an object's database. It logs each error, from which a local host learns of a damaged file. */
-export function durableSql(storage: SqlStorage, controllerId: number): Sql {
+export function durableSql(
+  storage: SqlStorage,
+  controllerId: number,
+  maxBytes = Number.POSITIVE_INFINITY,
+): Sql {
   const logged = (error: unknown): unknown => {
     logLine("database-failed", { controllerId, reason: errorText(error) });
     return error;
@@ -26,6 +30,14 @@ export function durableSql(storage: SqlStorage, controllerId: number): Sql {
           .exec(statement, ...params)
           .toArray()
           .map(toRow);
+      } catch (error) {
+        throw logged(error);
+      }
+    },
+    space() {
+      try {
+        const usedBytes = storage.databaseSize;
+        return { usedBytes, freeBytes: Math.max(maxBytes - usedBytes, 0) };
       } catch (error) {
         throw logged(error);
       }

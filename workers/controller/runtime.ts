@@ -47,6 +47,7 @@ import { needsQuarantine } from "./log-quarantine.ts";
 import type { ConnectPeers, PeerConnections, Resolvers } from "./peer-transport.ts";
 import { Peers } from "./peers.ts";
 import { PendingCalls } from "./pending-calls.ts";
+import { MAX_DATABASE_BYTES } from "./sql-limits.ts";
 
 const MAX_PENDING_CALLS = 4096;
 // Lower than the total, so that gateway calls leave capacity for peers: controllers that cannot reach the leader elect
@@ -144,12 +145,14 @@ export class Runtime implements ConnectionHandler {
       checksListeners: listenerCheckerOf(env) !== undefined,
       faultCounts: this.#faults.counts,
       damage: this.#faults.takeDamage(),
+      wasFull: this.#faults.isDiskFull,
       isStorageComplete: runtimeOptions.isStorageComplete,
       salvaged: localStorageOf(env)?.salvaged[this.#controllerId],
       lostStorage: localStorageOf(env)?.lost[this.#controllerId],
       document: host.kind === "machine" ? host.document : undefined,
     };
-    const sql = durableSql(ctx.storage.sql, this.#controllerId);
+    const maxBytes = isCloudflare(env) ? MAX_DATABASE_BYTES : undefined;
+    const sql = durableSql(ctx.storage.sql, this.#controllerId, maxBytes);
     this.#node = ctx.storage.transactionSync(() => runtimeOptions.createNode(sql, options));
     this.#peerConnections.start?.();
     this.#updateView();

@@ -6,6 +6,8 @@ import type { SqlValue } from "../../src/base/sql.ts";
 const MAX_PARAMS = 100;
 const MAX_STATEMENT_CHARS = 99_000;
 const MAX_VALUE_BYTES = 2_000_000;
+/** The size limit on Cloudflare, which no API reports. Local hosts have none. */
+export const MAX_DATABASE_BYTES = 10_000_000_000;
 
 /** Throws when a statement exceeds a limit of production. */
 export function checkSqlLimits(statement: string, params: readonly SqlValue[]): void {

@@ -2,7 +2,7 @@
 // The caller opens the transactions.
 
 import type { DatabaseSync, StatementSync } from "node:sqlite";
-import type { Row, Sql, SqlValue } from "../../../src/base/sql.ts";
+import type { DatabaseSpace, Row, Sql, SqlValue } from "../../../src/base/sql.ts";
 import { checkSqlLimits } from "../../../workers/controller/sql-limits.ts";
 import { loadNodeSqlite } from "./node-version.ts";
 
@@ -53,6 +53,13 @@ export class NodeSql implements Sql {
       if ((error as { code?: unknown }).code !== "ERR_OUT_OF_RANGE") throw error;
       return this.#allRounded(statement, params);
     }
+  }
+
+  space(): DatabaseSpace {
+    const read = (name: string) => Number(this.#prepared(`PRAGMA ${name}`).get()?.[name]);
+    const pageBytes = read("page_size");
+    const usedBytes = (read("page_count") - read("freelist_count")) * pageBytes;
+    return { usedBytes, freeBytes: read("max_page_count") * pageBytes - usedBytes };
   }
 
   /** Runs `step` in a transaction; an exception rolls it back. Transactions do not nest. */

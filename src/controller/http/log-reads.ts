@@ -33,6 +33,9 @@ type Reply = Send<LogReply>;
 const READ_LOG = "Read log";
 const MAX_LOG_WAIT_MS = 30_000;
 const CACHED_TIMESTAMPS = 64;
+const MAX_UNINDEXED_RECORDS = 2000;
+/** About half a second, for which other reads wait. */
+const MAX_SCANS_PER_READ = 128;
 const NO_MEMORY =
   "The memory for waiting reads is exhausted. Retry later, or read without waiting.";
 
@@ -134,14 +137,38 @@ export class LogReads {
   }
 
   #schedule({ request, caller, reply }: { request: LogRead; caller: Caller; reply: Reply }): void {
-    scheduleRead(this.#parts, caller, reply, (startedMs) => {
-      const { form } = request;
-      const refusal = this.#refusalAtStart(request, startedMs);
-      if (refusal !== null) reply(refusal);
-      else if (form === "changes") return this.#readChanges(request, reply);
-      else reply(this.#readLog({ ...request, form }));
-      return undefined;
-    });
+    scheduleRead(this.#parts, caller, reply, (startedMs) =>
+      this.#needsIndex(request)
+        ? this.#readAfterScans(request, reply)
+        : this.#start(request, reply, startedMs),
+    );
+  }
+
+  #start(request: LogRead, reply: Reply, nowMs: number): Steps<void> | undefined {
+    const { form } = request;
+    const refusal = this.#refusalAtStart(request, nowMs);
+    if (refusal !== null) reply(refusal);
+    else if (form === "changes") return this.#readChanges(request, reply);
+    else reply(this.#readLog({ ...request, form }));
+    return undefined;
+  }
+
+  /** Whether the read may meet many idle batches that are not indexed. A client that follows the end of the log does not. */
+  #needsIndex({ form, fromOffset, backwards }: LogRead): boolean {
+    const { idleRuns } = this.#parts;
+    if (form !== "records" || !idleRuns.hasWork) return false;
+    const firstOffset = Math.max(idleRuns.scannedEndOffset, backwards ? 0 : fromOffset);
+    return this.#highWatermark - firstOffset > MAX_UNINDEXED_RECORDS;
+  }
+
+  /** The index passes an idle batch far faster than a read does. After a start, a series of reads would otherwise leave it no time. */
+  *#readAfterScans(request: LogRead, reply: Reply): Steps<void> {
+    const { idleRuns, scheduler } = this.#parts;
+    for (let i = 0; i < MAX_SCANS_PER_READ && idleRuns.hasWork; i++) {
+      idleRuns.scan();
+      yield;
+    }
+    this.#start(request, reply, scheduler.nowMs);
   }
 
   #refusalAtStart(request: LogRead, nowMs: number): ApiFailure | null {

@@ -1,16 +1,25 @@
 /**
  * Apache's controllers write two idle batches a second, each with one NoOpRecord (KIP-835). This index has
  * their offsets, so that they neither slow down reads of the log nor displace the history. It is in memory, and is built again after
- * a start, which takes some seconds for the log of a week.
+ * a start, which takes a few seconds for the log of a week.
  */
 
 import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import { encodeRecord, recordTypeOf } from "../../protocol/metadata-record.ts";
 import { type Batch, readBatches, readRecords } from "../../protocol/record-batch.ts";
-import type { RaftLog } from "../../raft/storage/raft-log.ts";
+import type { StoredLog } from "../../raft/storage/raft-log.ts";
 
-/** About 450 idle batches, each of which can be a row of its own. */
-const SCANNED_BYTES = 32_768;
+/** A read decodes each batch, so the one after skipped batches is small: the next run is likely to begin in it. */
+const MIN_READ_BYTES = 1024;
+const MAX_READ_BYTES = 65_536;
+const MAX_SKIPPED_BATCHES = 8192;
+/** The newest batches are in memory, where a read is cheaper than a query. */
+const MIN_SKIPPED_BATCHES = 256;
+/** In units of the work budget. */
+const SKIPPED_BATCH_COST = 0.03;
+const READ_BATCH_COST = 0.25;
+/** The part of the work budget for one scan. */
+const SLICE = 1 / 4;
 /** A longer NoOpRecord has a cause or an extension record. */
 const IDLE_RECORD_BYTES = encodeRecord({ type: "noOp", version: 0, data: {} }).length;
 
@@ -24,7 +33,10 @@ interface CountedRun extends Run {
   readonly idleBefore: number;
 }
 
-type Log = Pick<RaftLog, "startOffset" | "committedEndOffset" | "read">;
+type Log = Pick<
+  StoredLog,
+  "startOffset" | "committedEndOffset" | "storedEndOffset" | "read" | "skipRepetitions"
+>;
 
 export class IdleRuns {
   readonly #log: Log;
@@ -35,6 +47,7 @@ export class IdleRuns {
   readonly #runs: CountedRun[] = [];
   #scannedEndOffset = 0;
   #idleCount = 0;
+  #readBytes = MIN_READ_BYTES;
 
   constructor(log: Log, budget: WorkBudget, isNeeded = () => true) {
     this.isNeeded = isNeeded;
@@ -48,24 +61,59 @@ export class IdleRuns {
     return this.isNeeded() && Math.max(this.#scannedEndOffset, startOffset) < committedEndOffset;
   }
 
+  get scannedEndOffset(): number {
+    return this.#scannedEndOffset;
+  }
+
   /** Indexes the next part of the committed log. */
   scan(): void {
     if (!this.hasWork) return;
-    const { startOffset, committedEndOffset } = this.#log;
+    const { startOffset } = this.#log;
     this.#runs.splice(0, this.#firstAfter(startOffset));
-    const from = Math.max(this.#scannedEndOffset, startOffset);
-    const bytes = this.#log.read(from, SCANNED_BYTES, committedEndOffset);
+    this.#scannedEndOffset = Math.max(this.#scannedEndOffset, startOffset);
+    const budget = this.#budget;
+    const limit = budget.spent + budget.units * SLICE;
+    do {
+      const last = this.#readNext();
+      const hasSkipped = last !== null && this.#skipAfter(last);
+      this.#readBytes = hasSkipped ? MIN_READ_BYTES : Math.min(2 * this.#readBytes, MAX_READ_BYTES);
+    } while (this.hasWork && budget.spent < limit && !budget.isSpent);
+  }
+
+  /** Returns the last batch of the read if it is idle. */
+  #readNext(): Batch | null {
+    const log = this.#log;
+    const bytes = log.read(this.#scannedEndOffset, this.#readBytes, log.committedEndOffset);
     this.#budget.spend((WorkCost.LOG_KILOBYTE * bytes.length) / 1024);
+    let last: Batch | null = null;
     for (const batch of readBatches(bytes)) {
-      const endOffset = batch.lastOffset + 1;
-      this.#scannedEndOffset = endOffset;
-      if (!isIdle(batch)) continue;
-      const last = this.#runs.at(-1);
-      if (last?.endOffset === batch.baseOffset) last.endOffset = endOffset;
-      else
-        this.#runs.push({ startOffset: batch.baseOffset, endOffset, idleBefore: this.#idleCount });
-      this.#idleCount += 1;
+      this.#budget.spend(READ_BATCH_COST);
+      last = isIdle(batch) ? batch : null;
+      if (last === null) this.#scannedEndOffset = batch.lastOffset + 1;
+      else this.#addIdleUntil(batch.lastOffset + 1);
     }
+    if (this.hasWork) this.#budget.spend(WorkCost.LOG_SEEK);
+    return last;
+  }
+
+  #skipAfter(idle: Batch): boolean {
+    const log = this.#log;
+    const from = this.#scannedEndOffset;
+    const limit = Math.min(from + MAX_SKIPPED_BATCHES, log.committedEndOffset, log.storedEndOffset);
+    if (limit - from < MIN_SKIPPED_BATCHES) return false;
+    const endOffset = log.skipRepetitions?.(idle, limit) ?? from;
+    this.#budget.spend(WorkCost.LOG_SEEK + SKIPPED_BATCH_COST * (endOffset - from));
+    this.#addIdleUntil(endOffset);
+    return endOffset > from;
+  }
+
+  #addIdleUntil(endOffset: number): void {
+    const startOffset = this.#scannedEndOffset;
+    const last = this.#runs.at(-1);
+    if (last?.endOffset === startOffset) last.endOffset = endOffset;
+    else this.#runs.push({ startOffset, endOffset, idleBefore: this.#idleCount });
+    this.#idleCount += endOffset - startOffset;
+    this.#scannedEndOffset = endOffset;
   }
 
   /** Whether the log may change the state from `offset` on. The part that waits for its scan is ignored. */

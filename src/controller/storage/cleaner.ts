@@ -3,11 +3,13 @@
  * oldest readable offset of the state. What lies before them is then deleted in steps.
  */
 
+import { spaceOf } from "../../base/sql.ts";
 import { WorkCost } from "../../base/work-budget.ts";
 import type { DeletionReason, Snapshot } from "../../raft/storage/snapshot-store.ts";
 import type { RowKey } from "../../state/table/rows/row-key.ts";
 import { isInFuture } from "../health/clock-comparison.ts";
 import { CLOCK_RETRY_MS } from "../health/quorum-clock.ts";
+import { HistorySize, PRUNED_PART } from "./history-size.ts";
 import type { SnapshotGenerator } from "./snapshot-generator.ts";
 import type { StorageParts } from "./storage-parts.ts";
 
@@ -19,13 +21,9 @@ const MIN_READ_LEASE_MS = 3000;
 const MAX_KEPT_MS = 3_600_000;
 /** Nor can it keep more than this beyond the limit on the size. */
 const MAX_KEPT_BYTES = 1_000_000_000;
-const LOG_BYTES_PER_STEP = 131_072;
+export const LOG_BYTES_PER_STEP = 131_072;
 /** Deleting the small rows of one step, in units of the work budget. */
 const DELETION_COST = 20;
-/** Pruning reads the whole table, so it waits until this part of the history has expired. */
-const PRUNED_PART = 1 / 4;
-/** A record of a few bytes can add a large version of a row, such as that of a broker, so the history also has a limit in bytes. */
-export const MAX_HISTORY_BYTES = 2 ** 30;
 
 export class Cleaner {
   readonly #parts: StorageParts;
@@ -42,14 +40,12 @@ export class Cleaner {
   /** No batches are stored before this offset. */
   #deletedEndOffset = 0;
   #pruneFrom: RowKey | null;
-  /** Committed offsets since the start, each with the bytes of rows written until then. They are a pruned part of the limit apart. */
-  readonly #sizes: { readonly offset: number; readonly writtenBytes: number }[] = [];
-  /** The newest offset after which `MAX_HISTORY_BYTES` were written. */
-  #exceededOffset = -1;
+  readonly #historySize: HistorySize;
 
   constructor(parts: StorageParts, generator: SnapshotGenerator) {
     this.#parts = parts;
     this.#generator = generator;
+    this.#historySize = new HistorySize(parts);
     // The last pass may have been interrupted. If not, the store ends this one at once.
     this.#pruneFrom = parts.state.oldestOffset > 0 ? "" : null;
   }
@@ -61,6 +57,11 @@ export class Cleaner {
     );
   }
 
+  /** Whether the snapshot in progress keeps the history above its limit in bytes. */
+  get awaitsSnapshot(): boolean {
+    return this.#generator.pinnedOffset < this.#historySize.exceededOffset;
+  }
+
   /** The time of the next check. */
   nextDeadlineMs(): number {
     return Math.min(this.#checkMs, this.#expiryMs);
@@ -68,7 +69,7 @@ export class Cleaner {
 
   /** Schedules a check after a change, if there is something that can expire. */
   settle(nowMs: number): void {
-    this.#measureHistory();
+    this.#limitHistorySize();
     if (this.#isQueued || this.#checkMs !== Number.POSITIVE_INFINITY) return;
     const { config, metadata, log, state, snapshots } = this.#parts;
     const endOffset = metadata.committedEndOffset;
@@ -119,19 +120,22 @@ export class Cleaner {
     if (metadata.committedEndOffset < 0) return;
     const storedEndOffset = state.replayFrom ?? metadata.committedEndOffset;
     const isLogDone = this.#cleanLog(storedEndOffset, nowMs);
-    const isHistoryDone = this.#cleanHistory(storedEndOffset);
+    const isHistoryDone = this.#cleanHistory(
+      this.#historyStart(this.#scheduledEndOffset),
+      storedEndOffset,
+    );
     if (!isLogDone || !isHistoryDone) this.#scheduledSnapshot = undefined;
   }
 
   /** Moves the start of the log from snapshot to snapshot. False if something has expired but is still needed. */
   #cleanLog(storedEndOffset: number, nowMs: number): boolean {
     const { config, clock, metadata, events, log, snapshots } = this.#parts;
-    const { retentionBytes, retentionMs } = config;
+    const { retentionMs } = config;
     for (const next of snapshots.live.filter(({ endOffset }) => endOffset > log.startOffset)) {
       const oldest = log.startOffset === 0 ? null : metadata.log.startSnapshot();
       const expiryMs = this.#startTimestampMs(oldest, nowMs) + retentionMs;
       let reason: DeletionReason;
-      if (logBytes(this.#parts) + snapshots.sizeBytes > retentionBytes) reason = "retention-bytes";
+      if (exceedsRetention(this.#parts)) reason = "retention-bytes";
       else if (nowMs >= expiryMs && clock.mayDelete(nowMs)) reason = "retention-time";
       else if (snapshots.live.length > MAX_SNAPSHOTS) reason = "count";
       else {
@@ -170,12 +174,13 @@ export class Cleaner {
   }
 
   /** Raises the oldest readable offset and starts to prune. False if something has expired but is still needed. */
-  #cleanHistory(storedEndOffset: number): boolean {
+  #cleanHistory(wanted: number, storedEndOffset: number): boolean {
     const { metadata, state, verification } = this.#parts;
-    const wanted = this.#historyStart(this.#scheduledEndOffset);
     if (wanted < 0) return true;
     if (this.#pruneFrom !== null || metadata.log.counter.isCounting) return false;
-    const pinned = Math.min(this.#generator.pinnedOffset, verification.pinnedOffset);
+    // A digest can take an hour, in which the history could fill the database. It gives up, and is repeated later.
+    const digestOffset = Math.max(verification.pinnedOffset, this.#historySize.exceededOffset);
+    const pinned = Math.min(this.#generator.pinnedOffset, digestOffset);
     const allowed = Math.min(wanted, pinned, storedEndOffset - 1);
     // Reads inside a batch are refused, so the oldest offset is the end of one.
     const offset = (metadata.log.batchAt(allowed + 1)?.baseOffset ?? allowed + 1) - 1;
@@ -195,21 +200,32 @@ export class Cleaner {
       ? -1
       : idleRuns.startOfLast(historyRecords, committedEndOffset) - 1;
     const byRecords = offset - state.oldestOffset > historyRecords * PRUNED_PART ? offset : -1;
-    const byBytes = Math.min(this.#exceededOffset, committedEndOffset - 1);
+    const byBytes = Math.min(this.#historySize.exceededOffset, committedEndOffset - 1);
     return Math.max(byRecords, byBytes > state.oldestOffset ? byBytes : -1);
   }
 
-  #measureHistory(): void {
-    const { config, metadata, state } = this.#parts;
-    const { writtenBytes } = state;
-    const sizes = this.#sizes;
-    const addedBytes = writtenBytes - (sizes.at(-1)?.writtenBytes ?? Number.NEGATIVE_INFINITY);
-    if (addedBytes < MAX_HISTORY_BYTES * PRUNED_PART || metadata.committedEndOffset < 0) return;
-    if (!Number.isFinite(config.historyRecords)) return;
-    sizes.push({ offset: metadata.committedEndOffset - 1, writtenBytes });
-    while (writtenBytes - (sizes[0]?.writtenBytes ?? writtenBytes) >= MAX_HISTORY_BYTES)
-      this.#exceededOffset = sizes.shift()?.offset ?? -1;
+  /** Prunes without a periodic check if there is no room to wait for one, and during a rebuild, which has none. */
+  #limitHistorySize(): void {
+    const { metadata, scheduler, state } = this.#parts;
+    const { log } = metadata;
+    const size = this.#historySize;
+    const endOffset = log.isRebuilding
+      ? Math.min(log.committedEndOffset, log.readableEndOffset)
+      : metadata.committedEndOffset;
+    size.measure(endOffset);
+    if (!(size.isShortOfRoom || log.isRebuilding) || scheduler.isInterrupted("read")) return;
+    const storedEndOffset = Math.min(state.replayFrom ?? endOffset, endOffset);
+    const wanted = Math.min(size.exceededOffset, storedEndOffset - 1, this.#generator.pinnedOffset);
+    if (wanted > state.oldestOffset) this.#cleanHistory(wanted, storedEndOffset);
   }
+}
+
+/** Whether the log and the snapshots are larger than their limit, or than the room that is left in the database. */
+export function exceedsRetention(
+  parts: Pick<StorageParts, "config" | "log" | "snapshots" | "space">,
+): boolean {
+  const limitBytes = Math.min(parts.config.retentionBytes, spaceOf(parts).freeBytes);
+  return logBytes(parts) + parts.snapshots.sizeBytes > limitBytes;
 }
 
 /** The size of the log from its start to its end. */

@@ -1,5 +1,6 @@
 /** What the background work of a controller works on. */
 
+import type { Measurable } from "../../base/sql.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";
 import type { ObserverGuard } from "../../raft/progress/observer-guard.ts";
 import type { Replica } from "../../raft/replica.ts";
@@ -13,8 +14,9 @@ import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import type { EventLog } from "../reporting/event-log.ts";
 import type { Scheduler } from "../scheduling/scheduler.ts";
 import type { Verification } from "../verification/verification.ts";
+import type { SpaceReserve } from "./space-reserve.ts";
 
-export interface StorageParts {
+export interface StorageParts extends Measurable {
   readonly config: ControllerConfig["snapshots"];
   readonly metadata: LocalMetadata;
   readonly replica: Pick<Replica, "isLeader" | "highWatermark" | "voters" | "resign">;
@@ -27,6 +29,7 @@ export interface StorageParts {
   /** Counts its accesses against the work budget. */
   readonly state: CountedStore;
   readonly snapshots: Snapshots;
+  readonly reserve?: SpaceReserve;
   readonly guard: ObserverGuard;
   readonly verification: Verification;
 }

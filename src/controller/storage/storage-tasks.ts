@@ -121,7 +121,7 @@ export class StorageTasks {
 
   #snapshotDeadlineMs(): number {
     if (!this.generator.hasWork) return Number.POSITIVE_INFINITY;
-    return this.generator.isAwaited ? 0 : this.#nextSliceMs;
+    return this.generator.isAwaited || this.#cleaner.awaitsSnapshot ? 0 : this.#nextSliceMs;
   }
 
   #verifyDeadlineMs(): number {

@@ -23,6 +23,8 @@ export class DigestJob {
   request: DigestRequest;
   #computation: { readonly steps: Steps<string | null>; readonly truncations: number } | null =
     null;
+  /** The offset at which the computation reads the state. */
+  #readOffset = 0;
   #stepCount = 0;
   /** Undefined until the job has ended; null if the state at its offset is no longer readable. */
   #digest: string | null | undefined;
@@ -53,17 +55,21 @@ export class DigestJob {
     const { digest } = this;
     if (digest !== null) return { state: "computed", detail: null, digest };
     if (this.#digest === null) {
-      return { state: "unavailable", detail: "It has loaded a later snapshot.", digest };
+      return {
+        state: "unavailable",
+        detail: "Its history no longer has the compared offset.",
+        digest,
+      };
     }
     if (!this.hasWork) return { state: "waiting", detail: null, digest };
     return { state: "computing", detail: `${this.#stepCount} entries`, digest };
   }
 
   step(): void {
-    const { budget, metadata } = this.#parts;
+    const { budget, metadata, state } = this.#parts;
     const { truncations } = metadata.log;
-    // The installation of a snapshot has replaced the rows that were read so far.
-    if (this.#computation?.truncations !== truncations) {
+    // The installation of a snapshot replaces the rows that were read so far, and a history that is too large loses them.
+    if (this.#computation?.truncations !== truncations || this.#readOffset < state.oldestOffset) {
       this.#computation = { steps: this.#computing(), truncations };
     }
     budget.spend(WorkCost.RECORD);
@@ -83,10 +89,12 @@ export class DigestJob {
     const check = this.#check;
     if (check !== null && check.snapshot.endOffset > state.oldestOffset) {
       const { snapshot } = check;
-      const isEqual = yield* isSnapshotOf(this.#batches(snapshot), state, snapshot.endOffset - 1);
+      this.#readOffset = snapshot.endOffset - 1;
+      const isEqual = yield* isSnapshotOf(this.#batches(snapshot), state, this.#readOffset);
       if (snapshots.live.includes(snapshot)) check.onResult(isEqual);
     }
     const offset = this.request.endOffset - 1;
+    this.#readOffset = offset;
     return offset < state.oldestOffset ? null : yield* stateDigest(state, offset);
   }
 

@@ -109,6 +109,20 @@ export class BatchTable {
     }
   }
 
+  /** The key of the first row in `[offset, endOffset)` that has other bytes than `rest` after `headerBytes`. Verifies nothing. */
+  firstOther(offset: number, endOffset: number, headerBytes: number, rest: Uint8Array): number {
+    const [row] = this.#sql.all(
+      `SELECT base_offset FROM raft_batch WHERE base_offset >= ? AND base_offset < ?
+       AND (length(bytes) != ? OR substr(bytes, ?) != ?) ORDER BY base_offset LIMIT 1`,
+      offset,
+      endOffset,
+      headerBytes + rest.length,
+      headerBytes + 1,
+      rest,
+    );
+    return Number(row?.base_offset ?? endOffset);
+  }
+
   deleteFrom(baseOffset: number): void {
     this.#sql.exec("DELETE FROM raft_batch WHERE base_offset >= ?", baseOffset);
     this.#overflow.delete({ key: 0, offset: baseOffset }, Number.MAX_SAFE_INTEGER);

@@ -86,6 +86,11 @@ export interface StoredLog extends RaftLog {
    * to continue, or null at the end. A pass begins with 0; any offset is allowed.
    */
   scrub(fromOffset: number): number | null;
+  /**
+   * Passes stored batches after `batch` that repeat its only record, much faster than `read`, but maybe not all of them. Returns
+   * the offset after them, at most `endOffset`, which must not exceed `storedEndOffset`.
+   */
+  skipRepetitions?(batch: Batch, endOffset: number): number;
   /** Epoch of the record at `offset`. For a cleaned record whose epoch is no longer known, the oldest known epoch. */
   epochAt(offset: number): number;
   /**

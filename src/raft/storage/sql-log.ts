@@ -8,7 +8,7 @@ import { assert } from "../../base/assert.ts";
 import { concatBytes } from "../../base/concat-bytes.ts";
 import { DamageError } from "../../base/damage-error.ts";
 import { reportingDamage, type Sql } from "../../base/sql.ts";
-import type { Batch } from "../../protocol/record-batch.ts";
+import { BATCH_OVERHEAD_BYTES, type Batch } from "../../protocol/record-batch.ts";
 import { BatchTable } from "./batch-table.ts";
 import { LogIndex } from "./log-index.ts";
 import { type BatchGroup, batchesIn, type LogRow, rowsOf } from "./log-rows.ts";
@@ -134,6 +134,18 @@ export class SqlLog implements StoredLog {
       if (size >= maxBytes) break;
     }
     return concatBytes(chosen, size);
+  }
+
+  skipRepetitions({ lastOffset, bytes }: Batch, endOffset: number): number {
+    const row = this.#rowAt(lastOffset);
+    const from = lastOffset + 1;
+    if (row.lastOffset !== lastOffset) return from;
+    const record = bytes.subarray(BATCH_OVERHEAD_BYTES);
+    const end = this.#table.firstOther(from, endOffset, BATCH_OVERHEAD_BYTES, record);
+    if (end <= from || end > endOffset) return from;
+    // The query does not notice a missing row. The verified positions show whether one of another size is in between.
+    const size = this.#rowAt(end - 1).endPosition - row.endPosition;
+    return size === (end - from) * bytes.length ? end : from;
   }
 
   truncate(endOffset: number): void {

@@ -114,7 +114,7 @@ export class Cluster {
   start(
     id: number,
     properties = this.#properties,
-    repair: Pick<NodeOptions, "damage" | "lostStorage"> = {},
+    repair: Pick<NodeOptions, "damage" | "lostStorage" | "wasFull"> = {},
   ): void {
     const member = this.#member(id);
     const seed = new Uint8Array(16).map(() => this.#prng.below(256));

@@ -121,6 +121,10 @@ export class LargeCluster {
     this.#sql.close();
   }
 
+  get sql(): CountingSql {
+    return this.#sql;
+  }
+
   get parts(): ControllerParts {
     const { parts } = this.#node;
     if (parts === null) throw new Error("the controller is not formatted");
@@ -332,7 +336,7 @@ export class LargeCluster {
   #connect(): void {
     // The first event of a restarted controller makes it a candidate.
     this.#handle({ kind: "tick" });
-    while (!this.parts.leadership.isActive) this.tick();
+    while (!this.#node.parts?.leadership.isActive) this.tick();
     this.#connections = 1;
     this.#handle({ kind: "connected", connectionId: 1 });
   }

@@ -13,6 +13,7 @@ import { WORKER_OPTIONS } from "./miniflare-options.ts";
 import { ABORT_PATH, USAGE_PATH, type Usage } from "./usage.ts";
 
 const ENTRY = fileURLToPath(new URL("./metered-worker.ts", import.meta.url));
+const LIMITED_ENTRY = fileURLToPath(new URL("./limited-worker.ts", import.meta.url));
 const POLL_MS = 20;
 
 export interface DeploymentOptions {
@@ -23,6 +24,8 @@ export interface DeploymentOptions {
   /** The folder of the storage; a temporary one if absent. */
   readonly folder?: string;
   readonly inspectorPort?: number;
+  /** Limits the database of each controller, in pages of 4 KiB. Such a deployment counts no usage. */
+  readonly maxPages?: number;
 }
 
 export type Deployment = Awaited<ReturnType<typeof deploy>>;
@@ -79,7 +82,7 @@ export function accessTo(
 
 /** Resolves when the gateway listens on loopback. The cluster exists only if `folder` has one. */
 export async function deploy(options: DeploymentOptions) {
-  const { controllerCount, properties = {}, folder, inspectorPort } = options;
+  const { controllerCount, properties = {}, folder, inspectorPort, maxPages } = options;
   script ??= bundleWorker(ENTRY);
   const bootstrapToken = newSecret();
   const log = new DeploymentLog();
@@ -87,7 +90,12 @@ export async function deploy(options: DeploymentOptions) {
     ...convertV4MiniflareOptions({
       script: await script,
       ...WORKER_OPTIONS,
+      ...(maxPages !== undefined && {
+        script: await bundleWorker(LIMITED_ENTRY),
+        compatibilityFlags: [...WORKER_OPTIONS.compatibilityFlags, "experimental"],
+      }),
       bindings: {
+        ...(maxPages !== undefined && { MAX_PAGES: maxPages }),
         BOOTSTRAP_TOKEN: bootstrapToken,
         CONTROLLER_COUNT: String(controllerCount),
         ...(options.controllerIds && { CONTROLLER_IDS: options.controllerIds }),

@@ -85,7 +85,7 @@ export const SNAPSHOT_PROPERTIES = {
   "metadata.max.retention.bytes": {
     byDefault: 104_857_600,
     min: Number.NEGATIVE_INFINITY,
-    doc: "Maximum total size of the log and the snapshots, beyond which the oldest are deleted. `-1` means no limit.",
+    doc: "Maximum total size of the log and the snapshots, beyond which the oldest are deleted. `-1` means no limit but [the room in the database](../operating/snapshots.md#retention).",
   },
   "metadata.max.retention.ms": {
     byDefault: 604_800_000,
@@ -95,7 +95,7 @@ export const SNAPSHOT_PROPERTIES = {
   "quorate.history.records": {
     byDefault: 250_000,
     min: Number.NEGATIVE_INFINITY,
-    doc: "How many records back the controller keeps earlier states of the metadata, for reads with `at_offset`. Periodic NoOpRecords do not count while they are in the log. It keeps fewer if those records have changed more than 1 GiB of data, or deleted more than about 15,000 ACLs, quotas, SCRAM credentials or broker configs. `-1` means no limit.",
+    doc: "How many records back the controller keeps earlier states of the metadata, for reads with `at_offset`. Periodic NoOpRecords do not count while they are in the log. It keeps fewer if those records have changed more than 1 GiB of data, or deleted more than about 15,000 ACLs, quotas, SCRAM credentials or broker configs. `-1` means no limit but [the room in the database](../operating/snapshots.md#retention).",
   },
   "quorate.cleaning.interval.ms": {
     byDefault: 60_000,

@@ -8,25 +8,39 @@ import { CommittedLog } from "../../../../src/controller/reads/read-log.ts";
 import { causeRecord } from "../../../../src/protocol/batch-cause.ts";
 import { encodeRecord, type NewRecord } from "../../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readBatch } from "../../../../src/protocol/record-batch.ts";
+import type { StoredLog } from "../../../../src/raft/storage/raft-log.ts";
+import { SqlLog } from "../../../../src/raft/storage/sql-log.ts";
+import { Cluster } from "../../../harness/controller/cluster.ts";
+import { ownFormat } from "../../../harness/controller/cluster-options.ts";
+import { CountingSql } from "../../../harness/controller/counting-sql.ts";
 import { MemoryLog } from "../../../support/memory-log.ts";
 import { MemoryVersionedStore } from "../../../support/memory-versioned-store.ts";
 import { SnapshotCluster } from "../storage/snapshot-cluster.ts";
 
 const RECORDS: Readonly<Record<string, NewRecord>> = {
   ".": { type: "noOp", version: 0, data: {} },
+  e: { type: "endTransaction", version: 0, data: {} },
   c: causeRecord({ reason: "leader-balance" }),
   x: { type: "featureLevel", version: 0, data: { name: "x", featureLevel: 1 } },
 };
 
-/** Each word is a batch of `RECORDS`. */
-function indexed(text: string, isScanned = true) {
-  const log = new ApplyingLog(new MemoryLog(), new MemoryVersionedStore());
+/** Each word is a batch of `RECORDS`, in a transaction of its own. */
+function append(
+  log: Pick<StoredLog, "append" | "flush" | "onCommit" | "endOffset">,
+  text: string,
+): void {
   for (const word of text.split(" ")) {
     const records = [...word].map((name) => ({ key: null, value: encodeRecord(RECORDS[name]!) }));
     const header = { baseOffset: log.endOffset, leaderEpoch: 1, timestampMs: 0, control: false };
     log.append(readBatch(encodeBatch({ ...header, records }))!);
+    log.onCommit(log.endOffset);
+    log.flush();
   }
-  log.onCommit(log.endOffset);
+}
+
+function indexed(text: string, isScanned = true) {
+  const log = new ApplyingLog(new MemoryLog(), new MemoryVersionedStore());
+  append(log, text);
   const budget = new WorkBudget();
   const idle = new IdleRuns(log, budget);
   while (isScanned && idle.hasWork) idle.scan();
@@ -105,3 +119,54 @@ test("the last records before each offset are counted without the idle batches",
     expect(starts).toEqual([end, ...busy.slice(-4).reverse()]);
   }
 });
+
+function indexOf(sql: CountingSql): IdleRuns {
+  const idle = new IdleRuns(new SqlLog(sql), new WorkBudget());
+  while (idle.hasWork) idle.scan();
+  return idle;
+}
+
+test("the index loads few rows of a stored log, and finds a record with the size of a NoOpRecord", () => {
+  const sql = new CountingSql();
+  const idleRun = ". ".repeat(2000);
+  append(new SqlLog(sql), `${idleRun}e ${idleRun}x ${idleRun}.`);
+  const idle = indexOf(sql);
+  expect([0, 2001, 4002].map((offset) => idle.rangeFrom(offset).startOffset)).toEqual([
+    2000, 4001, 6003,
+  ]);
+  expect(sql.rowsRead).toBeLessThan(600);
+  sql.exec("DELETE FROM raft_batch WHERE base_offset = 4001");
+  expect(() => indexOf(sql)).toThrow("no row contains offset 4001");
+});
+
+test.each([false, true])(
+  "a machine writes no periodic NoOpRecords, and one read passes those of an earlier time; backwards: %s",
+  (backwards) => {
+    const cluster = new Cluster({
+      seed: 1,
+      controllers: 1,
+      ownFormat: (shared, id) => ownFormat(shared, id, "initial"),
+    });
+    cluster.run(10_000);
+    cluster.kill(1);
+    const stored = new SqlLog(cluster.database(1));
+    const firstOffset = stored.endOffset;
+    append(stored, `${". ".repeat(5000)}.`);
+    cluster.start(1);
+    const { log } = cluster.parts(cluster.leader());
+    const range = {
+      fromOffset: backwards ? stored.endOffset : firstOffset,
+      backwards,
+      maxRecords: 1,
+    };
+    expect(
+      cluster.api(1, { kind: "log", sender: null, form: "records", maxWaitMs: 0, ...range }),
+    ).toMatchObject({
+      records: [{ offset: backwards ? firstOffset - 1 : stored.endOffset }],
+    });
+    cluster.run(5000);
+    const { endOffset } = log;
+    cluster.run(5000);
+    expect(log.endOffset).toBe(endOffset);
+  },
+);

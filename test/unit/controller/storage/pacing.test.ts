@@ -1,6 +1,7 @@
 /** A periodic snapshot leaves the controller to its clients under load, but not at the cost of an ever longer log. */
 
 import { expect, test } from "vitest";
+import { MAX_HISTORY_BYTES } from "../../../../src/controller/storage/history-size.ts";
 import { SnapshotCluster } from "./snapshot-cluster.ts";
 
 const SMALL_BUDGET = 200;
@@ -42,5 +43,16 @@ test("a snapshot waits for the end of a burst of changes", () => {
 test("a snapshot is completed under the same load once the next one is due", () => {
   const cluster = beforeSnapshot(100_000);
   load(cluster, 8000);
+  expect(reasonsOf(cluster)).toEqual(["interval"]);
+});
+
+test("a snapshot does not pause while it keeps the history above its limit in bytes", () => {
+  const cluster = beforeSnapshot(100_000_000);
+  for (let i = 0; i < 3; i++) {
+    cluster.createTopics(1);
+    cluster.parts(cluster.active).state.writtenBytes += MAX_HISTORY_BYTES;
+    cluster.deliver(cluster.active, { kind: "tick" });
+  }
+  load(cluster, 500);
   expect(reasonsOf(cluster)).toEqual(["interval"]);
 });
