@@ -11,6 +11,8 @@ import {
 import { brokerList, grouped } from "../../client/sentences/words.ts";
 import { tableLines } from "../../host/output/table.ts";
 
+type Place = Omit<KafkaOperation["blockers"][number], "reason">;
+
 const MAX_BLOCKERS = 20;
 
 export function planLines(plan: KafkaReassignmentPlan): string[] {
@@ -75,11 +77,10 @@ export function operationLines(operation: KafkaOperation): string[] {
 
 /** What keeps an operation from finishing. */
 export function obstacleLines(operation: KafkaOperation): string[] {
-  const stalled = operation.moves.filter(({ stall_reason }) => stall_reason !== null);
-  const slow = operation.moves.filter(({ slow_reason }) => slow_reason !== null);
+  const { moves } = operation;
   const lines = [
-    ...stalled.map((move) => `Stalled${placeOf(move)}: ${move.stall_reason}`),
-    ...slow.map((move) => `Slow${placeOf(move)}: ${move.slow_reason}`),
+    ...reasonLines("Stalled", moves, (move) => move.stall_reason),
+    ...reasonLines("Slow", moves, (move) => move.slow_reason),
     ...blockerLines(operation),
   ];
   if (operation.state !== "paused") return lines;
@@ -91,17 +92,26 @@ function blockerLines({
   blockers,
   blocked_count,
 }: Pick<KafkaOperation, "blockers" | "blocked_count">): string[] {
-  const lines = blockers
-    .slice(0, MAX_BLOCKERS)
-    .map((blocker) => `Blocked${placeOf(blocker)}: ${blocker.reason}`);
-  const omitted = blocked_count - lines.length;
+  const shown = blockers.slice(0, MAX_BLOCKERS);
+  const lines = reasonLines("Blocked", shown, (blocker) => blocker.reason);
+  const omitted = blocked_count - shown.length;
   return omitted > 0 ? [...lines, `Blocked: ${grouped(omitted)} more.`] : lines;
 }
 
-function placeOf({
-  topic_name,
-  partition_id,
-}: Omit<KafkaOperation["blockers"][number], "reason">): string {
+/** One line for each reason: "Stalled logs/0, logs/1: Broker 3 is fenced." */
+function reasonLines<T extends Place>(
+  label: string,
+  items: readonly T[],
+  reasonOf: (item: T) => string | null,
+): string[] {
+  const reasons = new Set(items.flatMap((item) => reasonOf(item) ?? []));
+  return [...reasons].map((reason) => {
+    const named = items.filter((item) => reasonOf(item) === reason && item.topic_name !== null);
+    return `${label}${named.map(placeOf).join()}: ${reason}`;
+  });
+}
+
+function placeOf({ topic_name, partition_id }: Place): string {
   return topic_name === null ? "" : ` ${topic_name}/${partition_id}`;
 }
 

@@ -93,8 +93,8 @@ async function rebalanceWithFailures(cluster: StockCluster): Promise<void> {
   const id = move.to_replicas.find((one) => !move.from_replicas.includes(one))!;
   await cluster.broker(id).kill();
   await until(cluster, "a move stalls", ({ is_stalled }) => is_stalled);
-  expect(await run(cluster, "reassignment list")).toContain(
-    `Stalled doomed/${move.partition_id}: Broker ${id} is fenced.`,
+  expect(await run(cluster, "reassignment list")).toMatch(
+    new RegExp(`Stalled[^:]* doomed/${move.partition_id}\\b[^:]*: Broker ${id} is fenced`),
   );
   await cluster.session.deleteTopic("doomed");
   await cluster.broker(id).start();

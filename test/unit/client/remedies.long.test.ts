@@ -118,6 +118,18 @@ describe("an operation", () => {
     expect([await s.catchUp(), await s.replicas()]).toEqual(["completed", [[14]]]);
   });
 
+  test("prints a remedy once for all partitions that need it", async () => {
+    const s = await startWith(1, [11], [12], [11], [12]);
+    await s.stop(15);
+    await s.assign([14], [14], [15], [15]);
+    await s.stop(14);
+    const text = await s.say("reassignment list");
+    expect(text.match(/(Stalled|Blocked) [^.]*/g)).toEqual([
+      "Stalled t/0, t/1: Broker 14 is fenced",
+      "Blocked t/2, t/3: Broker 15 is fenced",
+    ]);
+  });
+
   test("names the failed directory of a new replica, and ends with the printed cancellation", async () => {
     const s = await startWith(1, [11]);
     await s.assign([14]);
