@@ -51,7 +51,7 @@ export function addConfig(
   const [name, value] = pairOf(text);
   if (!isSecretProperty(name)) return { ...before, [name]: value };
   throw usageError(
-    `${name} is a secret, and other users can read arguments. Use \`quorate config set --file\`.`,
+    `${name} is a secret, and other users can read arguments. Use \`kafka-configs.sh --bootstrap-server <broker> --add-config-file <path>\`.`,
   );
 }
 

@@ -58,7 +58,7 @@ quorate partition list --broker 12 --state at-min-isr
 quorate config list --topic orders --all
 quorate config get retention.ms --topic orders
 quorate config set retention.ms=86400000 min.insync.replicas=2 --topic orders
-quorate config set --file keystore.properties --broker 11
+quorate config set --file plugin.properties --broker 11
 quorate config reset log.retention.ms --broker-defaults
 quorate policy set production --prefix prod. --deletion-protection --replication-factor 3..
 quorate policy set team-a --prefix a. --max-partitions 500 --config retention.ms=..604800000

@@ -12,6 +12,7 @@ import {
   brokerConfigType,
   dynamicBrokerConfigNames,
 } from "../../src/state/configs/broker-config.ts";
+import { needsBrokerValidation } from "../../src/state/configs/broker-validation.ts";
 import { parseProperties } from "../../src/state/java/java-properties.ts";
 import { suggestion } from "../../workers/gateway/routing/similar-names.ts";
 import { addConfig, dryRunOption, integerOf } from "../command/arguments.ts";
@@ -168,19 +169,16 @@ async function alterConfigs(
   const names = data.map(({ name }) => name);
   const output = changeOutput(`${verb} ${names.join(", ")} on ${text}.`, { names });
   const isOfBrokers = options.broker !== undefined || options.brokerDefaults === true;
-  const set = data.filter(({ operation }) => operation !== "DELETE").map(({ name }) => name);
-  return { ...output, notes: isOfBrokers && set.length > 0 ? brokerNotes(set) : [] };
+  return { ...output, notes: isOfBrokers ? data.flatMap(brokerNotes) : [] };
 }
 
 /** An unknown name is no error, because a plugin of the broker may read it. */
-function brokerNotes(names: readonly string[]): string[] {
-  return [
-    ...names
-      .filter((name) => brokerConfigType(name) === null)
-      .map(
-        (name) =>
-          `Warning: Kafka defines no broker config ${name}.${suggestion(name, dynamicBrokerConfigNames())}`,
-      ),
-    "A broker can still reject a value when it applies it. Check its log for errors.",
-  ];
+function brokerNotes({ name, operation }: Changes["data"][number]): string[] {
+  if (operation === "DELETE") {
+    const warning = `Warning: a broker that rejects the default of ${name} applies no further dynamic config until it restarts. Check its log.`;
+    return needsBrokerValidation(name) ? [warning] : [];
+  }
+  if (brokerConfigType(name) !== null) return [];
+  const hint = suggestion(name, dynamicBrokerConfigNames());
+  return [`Warning: Kafka defines no broker config ${name}.${hint}`];
 }

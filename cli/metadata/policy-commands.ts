@@ -9,6 +9,7 @@ import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
 import { CommandError, ExitStatus, usageError } from "../command/exit-status.ts";
 import { changeOutput, listOutput, type Output } from "../command/output.ts";
+import { inheritanceWarning } from "./protection-lines.ts";
 
 type ConfigBound = KafkaPolicy["configs"][number];
 type Range = NonNullable<KafkaPolicy["partitions"]>;
@@ -56,7 +57,9 @@ export function addPolicyCommands(program: Command): void {
     )
     .addOption(yesOption())
     .action(run(setPolicy));
-  addClientCommand(policy, "list", "list policies").action(run(listPolicies));
+  addClientCommand(policy, "list", "list policies, and the topics that are exempt").action(
+    run(listPolicies),
+  );
   addClientCommand(policy, "delete <name>", "delete a policy")
     .addOption(yesOption())
     .action(run(deletePolicy));
@@ -113,9 +116,14 @@ async function setPolicy(client: QuorateClient, name: string, options: SetOption
     name_prefixes: options.namePrefix,
   });
   const effect = value.action === "block" ? "applies to" : "warns about";
+  const notes = old === undefined ? [] : [`It replaces ${rulesText(old)} for ${topicsText(old)}.`];
+  if (value.deletion_protection && value.action === "block")
+    notes.push(
+      `Protection holds for a topic's own retention and cleanup policy. \`quorate policy check ${name}\` lists the topics without them.`,
+    );
   return {
     ...changeOutput(`Policy ${name} ${effect} ${topicsText(value)}: ${rulesText(value)}`, value),
-    notes: old === undefined ? [] : [`It replaces ${rulesText(old)} for ${topicsText(old)}.`],
+    notes,
   };
 }
 
@@ -123,8 +131,8 @@ async function findPolicy(client: QuorateClient, name: string): Promise<KafkaPol
   return (await client.policies.list().all()).find((one) => one.policy_name === name);
 }
 
-async function listPolicies(client: QuorateClient): Promise<Output> {
-  return listOutput(
+export async function listPolicies(client: QuorateClient): Promise<Output> {
+  const output = listOutput(
     await client.policies.list().all(),
     {
       POLICY: (policy) => policy.policy_name,
@@ -133,6 +141,14 @@ async function listPolicies(client: QuorateClient): Promise<Output> {
       RULES: rulesText,
     },
     "No policies.",
+  );
+  return { ...output, notes: await exemptionNotes(client) };
+}
+
+async function exemptionNotes(client: QuorateClient): Promise<string[]> {
+  return (await client.policies.listExemptions().all()).map(
+    ({ topic_name, exempt_until_timestamp_ms: untilMs }) =>
+      `Topic ${topic_name} is exempt from protection until ${new Date(untilMs).toISOString()}.`,
   );
 }
 
@@ -180,7 +196,8 @@ async function deletePolicy(client: QuorateClient, name: string, options: Confir
 
 export async function checkPolicies(client: QuorateClient, name?: string): Promise<Output> {
   const options = { policyName: name, timeoutMs: CHECK_TIMEOUT_MS, tryTimeoutMs: CHECK_TIMEOUT_MS };
-  const { violations, violation_count } = (await client.policies.check(options)).value;
+  const { value } = await client.policies.check(options);
+  const { violations, violation_count, inheriting_topics, inheriting_topic_count } = value;
   if (violation_count > 0) process.exitCode = 2;
   const output = listOutput(
     violations,
@@ -192,9 +209,13 @@ export async function checkPolicies(client: QuorateClient, name?: string): Promi
     },
     "No violations.",
   );
-  const more = violation_count - violations.length;
-  return {
-    ...output,
-    notes: more > 0 ? [`Not shown: ${counted(more, "further violation")}.`] : [],
-  };
+  const omitted = (count: number, noun: string) =>
+    count > 0 ? [`Not shown: ${counted(count, `further ${noun}`)}.`] : [];
+  const notes = [
+    ...omitted(violation_count - violations.length, "violation"),
+    ...inheritanceWarning(counted(inheriting_topic_count, "protected topic"), inheriting_topics),
+    ...omitted(inheriting_topic_count - inheriting_topics.length, "topic"),
+    ...(await exemptionNotes(client)),
+  ];
+  return { ...output, notes };
 }

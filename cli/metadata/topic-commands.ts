@@ -11,6 +11,7 @@ import { usageError } from "../command/exit-status.ts";
 import { changeOutput, listOutput, type Output } from "../command/output.ts";
 import { type PlanOptions, withPlanOptions } from "../operations/operation-options.ts";
 import { runPlan } from "../operations/run-plan.ts";
+import { inheritanceWarning, protectionText } from "./protection-lines.ts";
 
 type ListedPartitionState = Parameters<QuorateClient["partitions"]["listByState"]>[0];
 
@@ -111,9 +112,10 @@ export async function listTopics(client: QuorateClient, prefix?: string): Promis
   );
 }
 
-async function describeTopic(client: QuorateClient, name: string): Promise<Output> {
+export async function describeTopic(client: QuorateClient, name: string): Promise<Output> {
   const { value: topic } = await client.topics.get(name);
   const partitions = await client.partitions.list(name).all();
+  const { value: protection } = await client.topics.getProtection(name);
   const sizes = partitions.map((one) => one.replica_ids.length - one.adding_replicas.length);
   const factors = [...new Set(sizes)].sort((a, b) => a - b);
   const lines = [
@@ -121,10 +123,11 @@ async function describeTopic(client: QuorateClient, name: string): Promise<Outpu
     `Id                  ${topic.topic_id}`,
     `Partitions          ${topic.partitions_count}`,
     `Replication factor  ${factorText(factors)}`,
+    `Protected           ${protectionText(protection)}`,
     "",
     ...partitionTable(partitions, "No partitions.").lines,
   ];
-  return { value: { ...topic, replication_factors: factors, partitions }, lines };
+  return { value: { ...topic, replication_factors: factors, protection, partitions }, lines };
 }
 
 async function listPartitions(
@@ -207,9 +210,19 @@ async function alterTopic(
   return changeOutput(`Topic ${name} ${verb} ${counted(partitions, "partition")}.`, value);
 }
 
-async function protectTopic(client: QuorateClient, name: string): Promise<Output> {
+export async function protectTopic(client: QuorateClient, name: string): Promise<Output> {
   const { value } = await client.topics.protect(name);
-  return changeOutput(`Topic ${name} is protected by ${value.policy_names.join(", ")}.`, value);
+  const written = (value.written_configs ?? []).map((config) => `${config.name}=${config.value}`);
+  const notes =
+    written.length > 0
+      ? [
+          `Set ${written.join(", ")} on the topic. Later changes of these defaults do not apply to it.`,
+        ]
+      : [];
+  const configs = value.inherited_configs.map((config) => ({ name: config, value: null }));
+  if (configs.length > 0) notes.push(...inheritanceWarning(name, [{ topic_name: name, configs }]));
+  const message = `Topic ${name} is protected by ${value.policy_names.join(", ")}.`;
+  return { ...changeOutput(message, value), notes };
 }
 
 async function unprotectTopic(client: QuorateClient, name: string): Promise<Output> {

@@ -1133,7 +1133,8 @@ export class TopicsEndpoints extends Area {
 
   /**
    * Protect a topic from deletion, and from configs that discard its messages. Adds the policy
-   * protect-{topic_name}, and ends an exemption of the topic.
+   * protect-{topic_name}, ends an exemption of the topic, and writes the known defaults of its
+   * retention and cleanup policy on it.
    * @returns The protection.
    */
   protect(
@@ -1166,8 +1167,9 @@ export class PoliciesEndpoints extends Area {
   }
 
   /**
-   * Add or replace a topic policy. Every policy that selects a topic applies to it, for all
-   * clients including superusers. Existing topics stay as they are.
+   * Add or replace a topic policy. Policies bind all clients, including superusers. The most
+   * specific one decides each bound of a topic, but lifts no deletion protection and no total.
+   * Existing topics stay as they are.
    * @returns The policy.
    */
   set(
@@ -1198,6 +1200,15 @@ export class PoliciesEndpoints extends Area {
       { query: { policy_name: options.policyName } },
       options,
     );
+  }
+
+  /**
+   * List the topics that are exempt from deletion protection. In name order, without the
+   * topics that the caller may not describe.
+   * @returns The current exemptions.
+   */
+  listExemptions(options: common.ReadOptions = {}): Listing<types.KafkaTopicExemptionList> {
+    return this.calls.list("listExemptions", {}, options);
   }
 }
 

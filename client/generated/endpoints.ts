@@ -101,6 +101,7 @@ export interface Responses {
   getTopicProtection: types.KafkaTopicProtection;
   protectTopic: types.KafkaTopicProtection;
   unprotectTopic: types.KafkaTopicProtection;
+  listExemptions: types.KafkaTopicExemptionList;
   electLeaders: types.KafkaElectionResultList;
   getReassignmentPlan: types.KafkaReassignmentPlan;
   listOperations: types.KafkaOperationList;
@@ -548,6 +549,11 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
   unprotectTopic: {
     method: "DELETE",
     path: "/kafka/v3/clusters/{cluster_id}/topics/{topic_name}/protection",
+  },
+  listExemptions: {
+    method: "GET",
+    path: "/kafka/v3/clusters/{cluster_id}/policy-exemptions",
+    takesOffset: true,
   },
   electLeaders: {
     method: "POST",

@@ -878,6 +878,45 @@ export interface KafkaPolicyCheck {
     /** Names the value and the bound. */
     readonly problem: string;
   }[];
+  /**
+   * The number of protected topics that take their retention or cleanup policy from the
+   * brokers.
+   */
+  readonly inheriting_topic_count: number;
+  /** The first 1000 of them. They are no violations. */
+  readonly inheriting_topics: readonly {
+    /** The name of the topic. */
+    readonly topic_name: string;
+    /** The configs to set on the topic, with the values that the brokers use. */
+    readonly configs: readonly {
+      /** The name of the config. */
+      readonly name: string;
+      /** Null if it is unknown. */
+      readonly value: string | null;
+    }[];
+  }[];
+}
+
+export interface KafkaTopicExemption {
+  /** The type of this object. */
+  readonly kind: "KafkaTopicExemption";
+  /** The links of this object. */
+  readonly metadata: ResourceMetadata;
+  /** The id of the cluster. */
+  readonly cluster_id: string;
+  /** The name of the topic. */
+  readonly topic_name: string;
+  /** When the exemption ends. */
+  readonly exempt_until_timestamp_ms: number;
+}
+
+export interface KafkaTopicExemptionList {
+  /** The type of this object. */
+  readonly kind: "KafkaTopicExemptionList";
+  /** The links of this object. */
+  readonly metadata: ListMetadata;
+  /** The items. */
+  readonly data: readonly KafkaTopicExemption[];
 }
 
 export interface KafkaTopicProtection {
@@ -895,6 +934,20 @@ export interface KafkaTopicProtection {
   readonly policy_names: readonly string[];
   /** When the exemption of the topic ends; null without one. */
   readonly exempt_until_timestamp_ms: number | null;
+  /**
+   * The configs that can discard messages, and that the topic takes from the brokers.
+   * Protection cannot guarantee them.
+   */
+  readonly inherited_configs: readonly string[];
+  /** Only from protectTopic: the defaults that it has written on the topic. */
+  readonly written_configs?:
+    | readonly {
+        /** The name of the config. */
+        readonly name: string;
+        /** The value of the config. */
+        readonly value: string;
+      }[]
+    | undefined;
 }
 
 export interface KafkaTopic {
@@ -1909,6 +1962,8 @@ export interface UntypedLogRecord {
   readonly topic_name?: string | undefined;
   readonly cause?: Cause | undefined;
   readonly voter_change?: VoterSetChange | undefined;
+  /** True for the change after which every replica of a partition is on a new disk. */
+  readonly empties_last_replica?: boolean | undefined;
   /**
    * The fields of the record as Kafka's tools print them. Bytes are base64; secrets are
    * [hidden].
@@ -3007,9 +3062,9 @@ export interface UpdateTopicPartitionsRequest {
 }
 
 /**
- * The request body of setPolicy ("Add or replace a topic policy"). Every policy that selects
- * a topic applies to it, for all clients including superusers. Existing topics stay as they
- * are.
+ * The request body of setPolicy ("Add or replace a topic policy"). Policies bind all
+ * clients, including superusers. The most specific one decides each bound of a topic, but
+ * lifts no deletion protection and no total. Existing topics stay as they are.
  */
 export interface SetPolicyRequest {
   /** How pattern selects topics, as in an ACL. */

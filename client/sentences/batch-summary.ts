@@ -4,6 +4,7 @@ import type { Cause, UntypedLogRecord } from "../generated/types.ts";
 
 /** What a PartitionChangeRecord does, most important first. */
 export const PARTITION_EFFECTS = [
+  "emptied",
   "offline",
   "unclean",
   "leader",
@@ -92,7 +93,8 @@ function byOffset(a: UntypedLogRecord, b: UntypedLogRecord): number {
   return a.offset - b.offset;
 }
 
-function effectOf({ data }: UntypedLogRecord): PartitionEffect {
+function effectOf({ data, empties_last_replica }: UntypedLogRecord): PartitionEffect {
+  if (empties_last_replica) return "emptied";
   if (data.leader === -1) return "offline";
   if (data.leaderRecoveryState === 1) return "unclean";
   const moving = [data.addingReplicas, data.removingReplicas].filter(Array.isArray);

@@ -141,8 +141,9 @@ function describe(summary: BatchSummary): Described {
     timestampMs,
     recordCount,
     text: isNamed ? `${text}, by ${cause.principal}` : text,
-    severity:
-      groups.has("offline") || groups.has("unclean") ? "critical" : (broker?.severity ?? "info"),
+    severity: ["emptied", "offline", "unclean"].some((effect) => groups.has(effect))
+      ? "critical"
+      : (broker?.severity ?? "info"),
     brokerId: broker?.brokerId ?? null,
     brokerAction: broker?.action ?? null,
     principal: cause?.principal ?? null,

@@ -59,6 +59,11 @@ function operationPhrase({ description, state, finishedMoves, waitingMoves }: Da
 
 /** By the keys of `BatchSummary.groups`. */
 const PHRASES: Readonly<Record<string, Phrase>> = {
+  emptied: [
+    (_, name) =>
+      `${name} lost the disk of its last replica (its messages are gone unless they were copied)`,
+    "partitions lost the disk of their last replica (their messages are gone unless they were copied)",
+  ],
   offline: [(_, name) => `${name} lost its leader`, "partitions lost their leader"],
   unclean: [
     (data, name) =>

@@ -141,6 +141,45 @@ test(
 );
 
 test(
+  "a protected topic keeps its messages on a broker that drops its dynamic defaults",
+  async () => {
+    await client.clusterConfigs.set("log.retention.ms", "-1");
+    for (const topic of ["ledger", "unprotected"]) {
+      await tool("TopicCommand", `--create --topic ${topic}`);
+      await tool("ConsoleProducer", `--topic ${topic}`, "kept\n");
+    }
+    await client.topics.protect("ledger");
+    await expect(client.clusterConfigs.set("num.replica.fetchers", "4")).rejects.toThrow(
+      "kafka-configs.sh --bootstrap-server",
+    );
+    // This path has no check, as with Apache's controllers.
+    const change = `--bootstrap-controller ${quorate.bootstrapControllers} --alter --entity-type brokers --entity-default --add-config num.replica.fetchers=4`;
+    await runToolOk("ConfigCommand", change.split(" "), { timeoutMs: TIMEOUT_MS });
+
+    await broker.stop();
+    broker.configure({
+      "log.retention.ms": "1",
+      "log.retention.check.interval.ms": "100",
+      "log.initial.task.delay.ms": "0",
+    });
+    await broker.start();
+    await broker.waitRunning();
+    await expect
+      .poll(() => tool("GetOffsetShell", "--topic unprotected --time earliest").catch(String), {
+        timeout: 120_000,
+      })
+      .toContain("unprotected:0:1");
+    const read =
+      "--topic ledger --partition 0 --offset earliest --max-messages 1 --timeout-ms 60000";
+    expect((await tool("ConsoleConsumer", read)).split("\n")).toContain("kept");
+
+    await client.clusterConfigs.reset("num.replica.fetchers");
+    await client.policies.delete("protect-ledger");
+  },
+  TIMEOUT_MS,
+);
+
+test(
   "after a restart the Java client cannot either, and a request with 3,000 topics stops at the total",
   async () => {
     const listeners = [{ name: "PLAINTEXT", host: "127.0.0.1", port: broker.port }];
@@ -158,7 +197,7 @@ test(
     expect(await runProgram("3.9.2", [...program, ...ids])).toEqual([
       `by name: ${DELETION}`,
       `by id: ${DELETION}`,
-      `old AlterConfigs: ${refusal(`changing retention.ms from -1 (unlimited) to ${UNKNOWN} can discard messages`)}`,
+      `old AlterConfigs: ${refusal("without its own retention.ms, the defaults of the brokers can discard messages")}`,
       `default: ${LOWER_DEFAULT}`,
       `default: ${LOWER_DEFAULT}`,
       "3,000 topics: {PolicyViolationException=500, ok=2500}",

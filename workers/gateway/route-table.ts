@@ -21,6 +21,7 @@ import { operationRoutes } from "./routes/operations.ts";
 import { partitionRoutes } from "./routes/partitions.ts";
 import { planRoutes } from "./routes/plans.ts";
 import { policyRoutes } from "./routes/policies.ts";
+import { protectionRoutes } from "./routes/protection.ts";
 import { diagnosticsRoutes } from "./routes/quorum/diagnostics.ts";
 import { quorumRoutes } from "./routes/quorum/quorum.ts";
 import { snapshotRoutes } from "./routes/quorum/snapshots.ts";
@@ -57,6 +58,7 @@ export const CLUSTER_ROUTES: readonly Route[] = [
   ...topicRoutes,
   ...partitionRoutes,
   ...policyRoutes,
+  ...protectionRoutes,
   ...electionRoutes,
   ...planRoutes,
   ...operationRoutes,

@@ -20,6 +20,8 @@ export interface LogRecordJson {
   readonly cause?: BatchCause | undefined;
   /** Of a KRaftVoters record that follows another one. */
   readonly voterChange?: VoterSetChange | undefined;
+  /** Of a PartitionChangeRecord after which every replica is on a new disk. */
+  readonly emptiesLastReplica?: true;
 }
 
 /** The difference between two voter sets. A voter with another directory id is both removed and added. */

@@ -16,6 +16,7 @@ import { type BatchChanges, WATCHED_TOPICS } from "../api/watch.ts";
 import type { ApplyingLog } from "../metadata/applying-log.ts";
 import type { IdleRuns } from "../metadata/idle-runs.ts";
 import { type DecodedBatch, DecodedBatchCache } from "./decoded-batch-cache.ts";
+import { emptiesLastReplica } from "./last-copy.ts";
 import { concernsBroker, concernsTopic, dataOf, type StateAroundBatch } from "./log-filter.ts";
 import { describeVoterSet, voterSetsBefore } from "./voter-history.ts";
 
@@ -204,9 +205,9 @@ export class CommittedLog {
     const isIdle = unnamed.type === "NO_OP_RECORD" && batch.baseOffset === batch.lastOffset;
     if (isIdle && unnamed.cause === undefined && this.#skipped(filter) !== undefined) return null;
     const record = this.#withTopicName(this.#withVoterChange(unnamed), batch);
-    return filter === undefined || matches(record, filter, this.#stateAround(batch))
-      ? record
-      : null;
+    const state = () => this.#stateAround(batch);
+    if (filter !== undefined && !matches(record, filter, state())) return null;
+    return emptiesLastReplica(record, state) ? { ...record, emptiesLastReplica: true } : record;
   }
 
   /** The batches that a read of records with this filter leaves out. */

@@ -9,7 +9,7 @@ import { PAGE } from "../api/api.ts";
 import { onTopic } from "../authorization/authorization.ts";
 import { PositionReader } from "./page-position.ts";
 import { takePage } from "./paging.ts";
-import { metadataRead } from "./read-entry.ts";
+import { metadataRead, topicVisibility } from "./read-entry.ts";
 import { describeCluster, readAllMetadata } from "./read-permissions.ts";
 
 export const policyReads = {
@@ -29,7 +29,25 @@ export const policyReads = {
     permission: ({ name }) => onTopic(AclOperation.DESCRIBE, name),
     *run(view, { name }, { timeMs }) {
       const topic = view.topicByName(name);
-      return { protection: topic && protectionOf(yield* readingPolicies(view), topic, timeMs) };
+      return {
+        protection: topic && protectionOf(view, yield* readingPolicies(view), topic, timeMs),
+      };
+    },
+  }),
+  /** The current ones, by the name of the topic. */
+  exemptions: metadataRead({
+    input: {},
+    permission: describeCluster,
+    *run(view, _, context) {
+      const { isVisible } = yield* topicVisibility(context, AclOperation.DESCRIBE);
+      const exemptions: { topic: string; expirationMs: number }[] = [];
+      for (const [topicId, expirationMs] of (yield* readingPolicies(view)).exemptions) {
+        const topic = view.topicById(topicId)?.name;
+        if (topic !== undefined && expirationMs > context.timeMs && isVisible(topic))
+          exemptions.push({ topic, expirationMs });
+        yield;
+      }
+      return { exemptions: exemptions.sort((a, b) => (a.topic < b.topic ? -1 : 1)) };
     },
   }),
   /** One part of a survey of one policy or all. Only the last part has the policies, for their totals. */
@@ -39,7 +57,7 @@ export const policyReads = {
     *run(view, { policyName, from }) {
       const { policies: all } = yield* readingPolicies(view);
       const policies = all.filter(({ name }) => name === (policyName ?? name));
-      const part = yield* findingViolations(view, policies, from ?? "");
+      const part = yield* findingViolations(view, { policies, all }, from ?? "");
       return { ...part, policies: part.next === null ? policies : [] };
     },
   }),

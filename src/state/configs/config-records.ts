@@ -2,11 +2,13 @@
 
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { ELR_FEATURE } from "../features/features.ts";
+import { trimJava } from "../java/java-text.ts";
 import {
   ConfigResource,
   type ConfigResourceType,
   type MetadataView,
 } from "../model/metadata-view.ts";
+import { UNCLEAN_ELECTION_CONFIG } from "../partitions/topic-rules.ts";
 
 export interface ConfigResourceName {
   readonly resourceType: ConfigResourceType;
@@ -19,8 +21,10 @@ type ConfigRecord = Extract<NewRecord, { type: "config" }>;
 export function configRecord(
   { resourceType, resourceName }: ConfigResourceName,
   name: string,
-  value: string | null,
+  text: string | null,
 ): ConfigRecord {
+  // Brokers report " true" as true, but controllers elect as if it were false. A trimmed record means the same to all of them.
+  const value = text !== null && name === UNCLEAN_ELECTION_CONFIG ? trimJava(text) : text;
   return { type: "config", version: 0, data: { resourceType, resourceName, name, value } };
 }
 

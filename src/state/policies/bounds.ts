@@ -4,10 +4,15 @@ import type { PolicyBound, TopicPolicy } from "../model/topic-policy.ts";
 
 const RETENTION = /^(local\.)?retention\./;
 
-/** The value of a number for comparisons: a negative retention is unlimited. */
+/** The value of a number for comparisons: a negative retention is unlimited, and so is the highest one. */
 export function magnitude(name: string, text: string): number {
   const value = Number(text);
-  return value < 0 && RETENTION.test(name) ? Infinity : value;
+  return (value < 0 || value >= 2 ** 63) && RETENTION.test(name) ? Infinity : value;
+}
+
+/** Whether a bound limits the sum over the selected topics. */
+export function isTotal({ name }: PolicyBound): boolean {
+  return name.startsWith("max_");
 }
 
 export function rangeOf({ name, min, max }: PolicyBound): { min: number; max: number } {
@@ -38,7 +43,7 @@ export function boundProblem(
 ): string | null {
   if (before === after) return null;
   const { name, allowed } = bound;
-  const subject = name.startsWith("max_")
+  const subject = isTotal(bound)
     ? `a total of ${after} ${name.slice("max_".length)}`
     : `${name}=${valueText(name, after)}`;
   if (allowed.length > 0) {

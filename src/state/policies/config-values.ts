@@ -7,13 +7,14 @@ import { present } from "../../base/assert.ts";
 import { once } from "../../base/once.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { SeededMap } from "../../base/seeded-keys.ts";
-import type { Steps } from "../../base/steps.ts";
+import { countSteps, type Steps } from "../../base/steps.ts";
+import { rejectionRisk } from "../configs/broker-validation.ts";
 import { configText, parseConfig } from "../configs/config-key.ts";
 import { staticTopicDefaults } from "../configs/effective-config.ts";
 import { TOPIC_CONFIGS, type TopicConfig } from "../configs/topic-config.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
-import type { TopicPolicy } from "../model/topic-policy.ts";
-import { boundProblem, magnitude, valueText } from "./bounds.ts";
+import type { PolicyBound, TopicPolicy } from "../model/topic-policy.ts";
+import { boundProblem } from "./bounds.ts";
 
 export type Configs = ReadonlyMap<string, string>;
 
@@ -57,8 +58,8 @@ export function canonicalValue(config: TopicConfig, text: string): string | Refu
   return configText(typeof value === "object" ? value.toSorted() : value);
 }
 
-/** Null if the file of the broker decides, which no controller can see. */
-function knownValue(name: string, { topic, broker, cluster }: Layers): string | null {
+/** The value on a broker that applies its dynamic configs. Null if its file decides, which no controller can see. */
+export function dynamicValue(name: string, { topic, broker, cluster }: Layers): string | null {
   const config = present(TOPIC_CONFIGS_BY_NAME.get(name), "A policy names known configs");
   const synonym = config.synonyms[0]?.name;
   const defaults =
@@ -71,36 +72,13 @@ function knownValue(name: string, { topic, broker, cluster }: Layers): string | 
   return null;
 }
 
-/** Why a change can discard messages, or null. An unknown value counts as the safest one before, and as the worst one after. */
-export function discardProblem(before: Layers, after: Layers): string | null {
-  const values = (name: string) => [knownValue(name, before), knownValue(name, after)] as const;
-  const problem = (name: string): string => {
-    const [from, to] = values(name).map((text) =>
-      text === null ? "the unknown value in the brokers' files" : valueText(name, text),
-    );
-    return `changing ${name} from ${from} to ${to} can discard messages`;
-  };
-  const [oldCleanup, cleanup] = values("cleanup.policy");
-  const willDo = (method: string) => cleanup?.includes(method) ?? true;
-  const isAdded = (method: string) => willDo(method) && !oldCleanup?.includes(method);
-  if (oldCleanup !== cleanup && ["compact", "delete"].some(isAdded))
-    return problem("cleanup.policy");
-  for (const name of willDo("delete") ? ["retention.ms", "retention.bytes"] : []) {
-    const [from, to] = values(name);
-    if (from !== to && magnitude(name, to ?? "0") < magnitude(name, from ?? "-1"))
-      return problem(name);
-  }
-  // Kafka disables tiered storage only together with the deletion of the remote segments (KIP-950).
-  const [wasRemote, isRemote] = values("remote.storage.enable");
-  return wasRemote === "true" && isRemote !== "true" ? problem("remote.storage.enable") : null;
-}
-
 /** The configs of a view, with the changes that a request has made so far. */
 export class ConfigValues {
   readonly #view: MetadataView;
   readonly #changed = new SeededMap<string, Configs>();
   readonly #fileDefaults = once(() => staticTopicDefaults(this.#view.node.properties));
   #brokerNames: string[] | null = null;
+  #mayDropDefaults: boolean | null = null;
 
   constructor(view: MetadataView) {
     this.#view = view;
@@ -138,21 +116,49 @@ export class ConfigValues {
     return [NO_CONFIGS, ...own].map((broker) => ({ topic, broker, cluster }));
   }
 
+  /** Whether a stored config can make a broker drop its dynamic defaults. */
+  *doubtingDefaults(): Steps<boolean> {
+    if (this.#mayDropDefaults !== null) return this.#mayDropDefaults;
+    this.#mayDropDefaults = false;
+    for (const broker of ["", ...this.#view.brokers().map(({ brokerId }) => String(brokerId))]) {
+      const configs = [...this.#view.configs(ConfigResource.BROKER, broker)];
+      this.#mayDropDefaults ||= configs.some(([name, text]) => rejectionRisk(name, text) !== null);
+      yield* countSteps(configs.length + 1);
+    }
+    return this.#mayDropDefaults;
+  }
+
   /** The problems with the bounds on configs. `before` is null for a new topic. */
   boundProblems({ bounds }: TopicPolicy, before: Layers | null, after: Layers): string[] {
-    return bounds.flatMap((bound) => {
-      const { name } = bound;
-      if (!TOPIC_CONFIGS_BY_NAME.has(name)) return [];
-      const old = before && this.#assumedValue(name, before);
-      return boundProblem(bound, old, this.#assumedValue(name, after)) ?? [];
-    });
+    return bounds
+      .filter(({ name }) => TOPIC_CONFIGS_BY_NAME.has(name))
+      .flatMap((bound) => this.#boundProblem(bound, before, after) ?? []);
+  }
+
+  #boundProblem(bound: PolicyBound, before: Layers | null, after: Layers): string | null {
+    const { name } = bound;
+    const value = this.#effectiveValue(name, after);
+    if (value === null) return null;
+    const problem = boundProblem(bound, before && this.#effectiveValue(name, before), value);
+    if (problem === null || value === this.#assumedValue(name, after)) return problem;
+    return `an empty cleanup.policy deletes nothing, and ${problem}`;
+  }
+
+  /** Null for the retention of a topic that is only compacted, where it has no effect. */
+  #effectiveValue(name: string, layers: Layers): string | null {
+    if (name.startsWith("retention.")) {
+      const cleanup = this.#assumedValue("cleanup.policy", layers);
+      if (cleanup === "compact") return null;
+      if (cleanup === "") return "-1";
+    }
+    return this.#assumedValue(name, layers);
   }
 
   /** Assumes that the files of the brokers agree with the properties of this controller, as the response to CreateTopics does. */
   #assumedValue(name: string, layers: Layers): string {
     const config = present(TOPIC_CONFIGS_BY_NAME.get(name), "A policy names known configs");
     const value =
-      knownValue(name, layers) ??
+      dynamicValue(name, layers) ??
       canonicalValue(config, this.#fileDefaults().get(name) ?? config.default ?? "");
     if (value instanceof Refusal) return "";
     const isInherited = value === "-2" && name.startsWith("local.");

@@ -7,16 +7,21 @@ import type { Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import { listOf, shortText, withWhat } from "../../limits/call-input.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
+import { alterationRefusal } from "../configs/config-alteration.ts";
+import { configRecord } from "../configs/config-records.ts";
 import { type Decision, responseOnly } from "../model/decision.ts";
-import type { MetadataView, TopicState } from "../model/metadata-view.ts";
+import { ConfigResource, type MetadataView, type TopicState } from "../model/metadata-view.ts";
 import { PATTERN_TYPES, POLICY_ACTIONS, type TopicPolicy } from "../model/topic-policy.ts";
+import { ConfigValues } from "./config-values.ts";
 import {
   type PolicySet,
   protectionOf,
+  protects,
   readingPolicies,
   type TopicProtection,
 } from "./policy-set.ts";
 import { validatingPolicy } from "./policy-validation.ts";
+import { findingInherited, inheritedNames } from "./retention.ts";
 
 export const MAX_POLICIES = 1000;
 const MAX_EXEMPTIONS = 1000;
@@ -61,6 +66,13 @@ interface PolicyContext {
 export interface PolicyResult {
   readonly policy?: TopicPolicy;
   readonly protection?: TopicProtection;
+  /** The defaults that `protect` has written on the topic. */
+  readonly writtenConfigs?: readonly WrittenConfig[];
+}
+
+interface WrittenConfig {
+  readonly name: string;
+  readonly value: string;
 }
 
 type PolicyDecision = Decision<PolicyResult | Refusal>;
@@ -80,7 +92,7 @@ export function* decidePolicyChange(
     return refused(ErrorCode.POLICY_VIOLATION, message);
   }
   const set = yield* readingPolicies(view);
-  if (change.what === "set") return yield* decideSet(change.policy, set);
+  if (change.what === "set") return yield* decideSet(change.policy, view, set);
   if (change.what === "delete") {
     const { name } = change;
     if (!set.policies.some((policy) => policy.name === name)) return responseOnly({});
@@ -89,11 +101,16 @@ export function* decidePolicyChange(
   }
   const topic = view.topicByName(change.topic);
   if (topic === null) return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, null);
-  if (change.what === "protect") return yield* decideProtect(topic, set, timeMs);
+  if (change.what === "protect") return yield* decideProtect(topic, view, set, timeMs);
   return yield* decideUnprotect(topic, view, set, timeMs);
 }
 
-function* decideSet(requested: TopicPolicy, { policies }: PolicySet): Steps<PolicyDecision> {
+/** A topic that the policy begins to protect loses its exemption, which was meant for the earlier policies. */
+function* decideSet(
+  requested: TopicPolicy,
+  view: MetadataView,
+  { policies, exemptions }: PolicySet,
+): Steps<PolicyDecision> {
   const others = policies.filter(({ name }) => name !== requested.name);
   if (others.length >= MAX_POLICIES) {
     const message = `A cluster can have ${MAX_POLICIES} policies. Delete some, or select topics by prefix.`;
@@ -101,15 +118,27 @@ function* decideSet(requested: TopicPolicy, { policies }: PolicySet): Steps<Poli
   }
   const policy = yield* validatingPolicy(requested, others);
   if (policy instanceof Refusal) return responseOnly(policy);
-  const record: NewRecord = { type: "topicPolicy", version: 0, data: policy };
-  return { records: [record], atomic: true, response: { policy } };
+  const records: NewRecord[] = [{ type: "topicPolicy", version: 0, data: policy }];
+  const old = policies.find(({ name }) => name === policy.name);
+  for (const topicId of exemptions.keys()) {
+    yield;
+    const topic = view.topicById(topicId);
+    if (topic === null || !protects(policy, topic.name)) continue;
+    if (old === undefined || !protects(old, topic.name)) records.push(exemptionRecord(topicId, 0));
+  }
+  return { records, atomic: true, response: { policy } };
 }
 
 /** The topic gets a policy of its own, also if another one protects it: that one may be deleted for other reasons. */
-function* decideProtect(topic: TopicState, set: PolicySet, timeMs: number): Steps<PolicyDecision> {
+function* decideProtect(
+  topic: TopicState,
+  view: MetadataView,
+  set: PolicySet,
+  timeMs: number,
+): Steps<PolicyDecision> {
   const name = `protect-${topic.name}`;
-  let { policyNames } = protectionOf(set, topic, timeMs);
-  const records = set.exemptions.has(topic.topicId) ? [exemptionRecord(topic.topicId, 0)] : [];
+  let { policyNames } = protectionOf(view, set, topic, timeMs);
+  const records: NewRecord[] = [];
   if (!policyNames.includes(name)) {
     if (set.policies.some((policy) => policy.name === name)) {
       const message = `Policy ${name} exists, and does not protect the topic. Replace it with \`quorate policy set\`, or delete it.`;
@@ -117,13 +146,28 @@ function* decideProtect(topic: TopicState, set: PolicySet, timeMs: number): Step
     }
     const selection = { patternType: "LITERAL", pattern: topic.name } as const;
     const rules = { deletionProtection: true, bounds: [], namePrefixes: [] };
-    const added = yield* decideSet({ name, ...selection, action: "block", ...rules }, set);
+    const added = yield* decideSet({ name, ...selection, action: "block", ...rules }, view, set);
     if (added.response instanceof Refusal) return added;
     records.push(...added.records);
     policyNames = [...policyNames, name].sort();
+  } else if (set.exemptions.has(topic.topicId)) {
+    records.push(exemptionRecord(topic.topicId, 0));
   }
-  const protection = { isProtected: true, policyNames, exemptUntilMs: null };
-  return { records, atomic: true, response: { protection } };
+
+  const resource = { resourceType: ConfigResource.TOPIC, resourceName: topic.name };
+  const configs = new Map(view.configs(ConfigResource.TOPIC, topic.name));
+  const inherited = yield* findingInherited(new ConfigValues(view), configs);
+  const changes = inherited.filter((one): one is WrittenConfig => one.value !== null);
+  // With tiered storage, a default can contradict a config of the topic.
+  const isValid = alterationRefusal(view, { ...resource, changes }, { forwarded: false }) === null;
+  const writtenConfigs = isValid ? changes : [];
+  for (const config of writtenConfigs) {
+    records.push(configRecord(resource, config.name, config.value));
+    configs.set(config.name, config.value);
+  }
+  const inheritedConfigs = inheritedNames(configs);
+  const protection = { isProtected: true, policyNames, exemptUntilMs: null, inheritedConfigs };
+  return { records, atomic: true, response: { protection, writtenConfigs } };
 }
 
 /** Also removes the exemptions that have expired or whose topic is deleted, so that no periodic task has to. */
@@ -133,8 +177,7 @@ function* decideUnprotect(
   set: PolicySet,
   timeMs: number,
 ): Steps<PolicyDecision> {
-  const before = protectionOf(set, topic, timeMs);
-  // An exemption would also lift a protection that is set later.
+  const before = protectionOf(view, set, topic, timeMs);
   if (before.policyNames.length === 0) return responseOnly({ protection: before });
   const records: NewRecord[] = [];
   const others = [...set.exemptions].filter(([topicId]) => topicId !== topic.topicId);

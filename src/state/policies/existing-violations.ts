@@ -1,4 +1,4 @@
-/** Finds the topics that violate policies already, for example because they are older. */
+/** Finds the topics that violate policies already, for example because they are older, and the gaps in their protection. */
 
 import { countSteps, type Steps } from "../../base/steps.ts";
 import { ConfigResource, type MetadataView, type TopicState } from "../model/metadata-view.ts";
@@ -6,15 +6,26 @@ import type { TopicPolicy } from "../model/topic-policy.ts";
 import { finalReplicas } from "../planning/rack-spread.ts";
 import { boundOf, nameProblem, sizeProblem } from "./bounds.ts";
 import { ConfigValues, limitsConfigs } from "./config-values.ts";
+import { applyingPolicies } from "./exceptions.ts";
 import type { Violation } from "./policy-check.ts";
-import { isInternal, selects } from "./policy-set.ts";
+import { isInternal, protects, selects } from "./policy-set.ts";
+import { findingInherited, type InheritedConfig } from "./retention.ts";
 import { hasTotal, type Total } from "./topic-totals.ts";
+
+/** A protected topic that takes its retention or cleanup policy from the brokers. */
+export interface InheritingTopic {
+  readonly topic: string;
+  readonly configs: readonly InheritedConfig[];
+}
 
 /** The result for some topics. */
 export interface ViolationsPart {
   /** The first ones. */
   readonly violations: Violation[];
   violationCount: number;
+  /** The first ones. */
+  readonly inheriting: InheritingTopic[];
+  inheritingCount: number;
   /** The share of these topics in the totals, in the order of the policies. */
   readonly totals: Total[];
   /** The name after which the next part begins; null for the last part. */
@@ -28,17 +39,24 @@ const STEPS_PER_PART = 20_000;
 /** Examines the topics after a name. */
 export function* findingViolations(
   view: MetadataView,
-  policies: readonly TopicPolicy[],
+  { policies, all }: Pick<Examination, "policies" | "all">,
   afterName: string,
 ): Steps<ViolationsPart> {
   const totals = policies.map(() => ({ topics: 0, partitions: 0 }));
-  const part: ViolationsPart = { violations: [], violationCount: 0, totals, next: null };
+  const part: ViolationsPart = {
+    violations: [],
+    violationCount: 0,
+    inheriting: [],
+    inheritingCount: 0,
+    totals,
+    next: null,
+  };
   const configs = new ConfigValues(view);
   let steps = 0;
   for (const topic of policies.length === 0 ? [] : view.searchTopics(afterName)) {
     yield;
     if (topic === null) continue;
-    for (const _ of examining(view, configs, { policies, topic, part })) {
+    for (const _ of examining(view, configs, { policies, all, topic, part })) {
       steps += 1;
       yield;
     }
@@ -51,10 +69,17 @@ export function* findingViolations(
 function* examining(
   view: MetadataView,
   configs: ConfigValues,
-  { policies, topic, part }: Examination,
+  { policies, all, topic, part }: Examination,
 ): Steps<void> {
-  for (const [index, policy] of policies.entries()) {
-    if (!selects(policy, topic.name)) continue;
+  if (!policies.some((policy) => selects(policy, topic.name))) return;
+  if (policies.some((policy) => protects(policy, topic.name)))
+    yield* notingInherited(configs, topic.name, part);
+  const applying = new Map(
+    (yield* applyingPolicies(all, topic.name)).map((one) => [one.name, one]),
+  );
+  for (const [index, { name, action }] of policies.entries()) {
+    const policy = applying.get(name);
+    if (policy === undefined) continue;
     yield;
     const total = part.totals[index];
     if (total !== undefined && hasTotal(policy) && !isInternal(topic.name)) {
@@ -65,14 +90,23 @@ function* examining(
       if (problem === null) continue;
       part.violationCount += 1;
       if (part.violations.length === MAX_REPORTED_VIOLATIONS) continue;
-      const { name, action } = policy;
       part.violations.push({ policy: name, action, topic: topic.name, problem });
     }
   }
 }
 
+function* notingInherited(values: ConfigValues, topic: string, part: ViolationsPart): Steps<void> {
+  const configs = yield* findingInherited(values, values.of(ConfigResource.TOPIC, topic));
+  if (configs.length === 0) return;
+  part.inheritingCount += 1;
+  if (part.inheriting.length < MAX_REPORTED_VIOLATIONS) part.inheriting.push({ topic, configs });
+}
+
 interface Examination {
+  /** The policies to check. */
   readonly policies: readonly TopicPolicy[];
+  /** All policies of the cluster, which can make exceptions from those. */
+  readonly all: readonly TopicPolicy[];
   readonly topic: TopicState;
   readonly part: ViolationsPart;
 }

@@ -13,12 +13,13 @@ import {
   ConfigValues,
   changedDefaults,
   DEFAULT_NAMES,
-  discardProblem,
   type Layers,
   limitsConfigs,
   NO_CONFIGS,
 } from "./config-values.ts";
+import { applyingPolicies } from "./exceptions.ts";
 import { isInternal, type PolicySet, selectedTopics, selects } from "./policy-set.ts";
+import { discardProblem } from "./retention.ts";
 import { hasTotal, type TopicTotals } from "./topic-totals.ts";
 
 export interface Violation {
@@ -42,8 +43,8 @@ interface CheckContext {
 interface Finding {
   readonly topic: string;
   readonly problem: string;
-  /** Whether an exemption of the topic lifts it. */
-  readonly isProtection?: true;
+  /** An exemption of the topic lifts a protection, and an exception a bound. Neither lifts a total. */
+  readonly rule: "protection" | "bound" | "total";
   readonly isHidden?: boolean;
 }
 
@@ -53,7 +54,7 @@ type Transition = readonly [before: Layers | null, after: Layers];
 const MAX_LISTED_VIOLATIONS = 100;
 /** Messages are cut, and a long list of allowed values must not displace the remedy. */
 const MAX_PROBLEM_LENGTH = 300;
-/** If a change of defaults affects neither of these topics, it affects none. */
+/** If a change of other defaults than the cleanup policy affects neither of these topics, it affects none. */
 const MOST_EXPOSED: readonly Configs[] = [NO_CONFIGS, new Map([["cleanup.policy", "delete"]])];
 
 export class PolicyCheck implements PolicyGuard {
@@ -81,13 +82,13 @@ export class PolicyCheck implements PolicyGuard {
   ): Steps<Refusal | null> {
     if (isInternal(topic)) return null;
     const check = this;
-    return yield* this.#judging(this.#selecting(topic), function* (policy) {
-      const size = yield* check.#findingSizeProblem(policy, null, partitions);
+    return yield* this.#judging(yield* this.#applying(topic), function* (policy) {
+      const ofSize = yield* check.#checkingSize(policy, topic, null, partitions);
       const problem =
         nameProblem(policy, topic) ??
-        sizeProblem(policy, "replication_factor", null, replicationFactor) ??
-        size;
-      if (problem !== null) return { topic, problem };
+        sizeProblem(policy, "replication_factor", null, replicationFactor);
+      if (problem !== null) return { topic, problem, rule: "bound" };
+      if (ofSize !== null) return ofSize;
       if (!limitsConfigs(policy)) return null;
       const layers = yield* check.#configs.findingLayers(configs);
       const transitions = layers.map((after) => [null, after] as const);
@@ -97,11 +98,9 @@ export class PolicyCheck implements PolicyGuard {
 
   *checkingPartitions(topic: string, before: number, after: number): Steps<Refusal | null> {
     if (isInternal(topic)) return null;
-    const check = this;
-    return yield* this.#judging(this.#selecting(topic), function* (policy) {
-      const problem = yield* check.#findingSizeProblem(policy, before, after);
-      return problem === null ? null : { topic, problem };
-    });
+    return yield* this.#judging(yield* this.#applying(topic), (policy) =>
+      this.#checkingSize(policy, topic, before, after),
+    );
   }
 
   *checkingFactor(topic: string, before: number, after: number): Steps<Refusal | null> {
@@ -109,10 +108,10 @@ export class PolicyCheck implements PolicyGuard {
     const key = `${topic}/${before}/${after}`;
     const known = this.#factorResults.get(key);
     if (known !== undefined) return known;
-    const refusal = yield* this.#judging(this.#selecting(topic), function* (policy) {
+    const refusal = yield* this.#judging(yield* this.#applying(topic), function* (policy) {
       yield;
       const problem = sizeProblem(policy, "replication_factor", before, after);
-      return problem === null ? null : { topic, problem };
+      return problem === null ? null : { topic, problem, rule: "bound" };
     });
     this.#factorResults.set(key, refusal);
     return refusal;
@@ -123,10 +122,12 @@ export class PolicyCheck implements PolicyGuard {
   }
 
   checkingDiscard(topic: string, topicId: Uuid, problem: string): Steps<Refusal | null> {
-    const protecting = this.#selecting(topic).filter((one) => this.#protects(one, topicId));
+    const protecting = this.#set.policies.filter(
+      (one) => selects(one, topic) && this.#protects(one, topicId),
+    );
     return this.#judging(protecting, function* () {
       yield;
-      return { topic, problem, isProtection: true };
+      return { topic, problem, rule: "protection" };
     });
   }
 
@@ -162,7 +163,7 @@ export class PolicyCheck implements PolicyGuard {
     const layers = yield* this.#configs.findingLayers(before);
     const transitions = layers.map((old) => [old, { ...old, topic }] as const);
     const topicId = this.#view.topicByName(name)?.topicId ?? "";
-    return yield* this.#judging(this.#selecting(name), (policy) =>
+    return yield* this.#judging(yield* this.#applying(name), (policy) =>
       this.#comparing(policy, name, transitions, this.#protects(policy, topicId)),
     );
   }
@@ -180,23 +181,33 @@ export class PolicyCheck implements PolicyGuard {
       ]);
     const check = this;
     return yield* this.#judging(this.#set.policies, function* (policy) {
-      let mayAffect = false;
+      let mayAffect = names.includes("cleanup.policy") && limitsConfigs(policy);
       for (const transitions of MOST_EXPOSED.map(transitionsOf)) {
         const found = yield* check.#comparing(policy, "", transitions, policy.deletionProtection);
         mayAffect ||= found !== null;
       }
-      for (const topic of mayAffect ? selectedTopics(check.#view, policy) : []) {
-        yield;
-        if (topic === null) continue;
-        const { name, topicId } = topic;
-        if (names.every((config) => check.#configs.overrides(name, config))) continue;
-        const transitions = transitionsOf(check.#configs.of(ConfigResource.TOPIC, name));
-        const isProtected = check.#protects(policy, topicId);
-        const found = yield* check.#comparing(policy, name, transitions, isProtected);
-        if (found !== null) return { ...found, isHidden: check.#context.isHidden(name) };
-      }
-      return null;
+      return mayAffect ? yield* check.#findingAffected(policy, names, transitionsOf) : null;
     });
+  }
+
+  /** The first topic that violates a policy when the defaults of the configs in `names` change. */
+  *#findingAffected(
+    policy: TopicPolicy,
+    names: readonly string[],
+    transitionsOf: (topic: Configs) => Transition[],
+  ): Steps<Finding | null> {
+    for (const topic of selectedTopics(this.#view, policy)) {
+      yield;
+      if (topic === null) continue;
+      const { name, topicId } = topic;
+      if (names.every((config) => this.#configs.overrides(name, config))) continue;
+      const rules = (yield* this.#applying(name)).find((one) => one.name === policy.name) ?? policy;
+      const transitions = transitionsOf(this.#configs.of(ConfigResource.TOPIC, name));
+      const isProtected = this.#protects(policy, topicId);
+      const found = yield* this.#comparing(rules, name, transitions, isProtected);
+      if (found !== null) return { ...found, isHidden: this.#context.isHidden(name) };
+    }
+    return null;
   }
 
   *#comparing(
@@ -209,32 +220,35 @@ export class PolicyCheck implements PolicyGuard {
     for (const [before, after] of isProtected || limitsConfigs(policy) ? transitions : []) {
       yield* countSteps(policy.bounds.length + 1);
       const [problem] = this.#configs.boundProblems(policy, before, after);
-      if (problem !== undefined) return { topic, problem };
+      if (problem !== undefined) return { topic, problem, rule: "bound" };
       const discard = isProtected && before !== null ? discardProblem(before, after) : null;
-      if (discard !== null) return { topic, problem: discard, isProtection: true };
+      if (discard !== null) return { topic, problem: discard, rule: "protection" };
     }
     return null;
   }
 
   /** For the partitions of a topic, and for the totals. `before` is null for a new topic. */
-  *#findingSizeProblem(
+  *#checkingSize(
     policy: TopicPolicy,
+    topic: string,
     before: number | null,
     after: number,
-  ): Steps<string | null> {
+  ): Steps<Finding | null> {
     yield;
+    const { totals } = this.#context;
+    const total = hasTotal(policy) ? yield* totals.counting(this.#view, policy) : null;
     const own = sizeProblem(policy, "partitions", before, after);
-    if (!hasTotal(policy)) return own;
-    const { topics, partitions } = yield* this.#context.totals.counting(this.#view, policy);
-    return (
-      own ??
+    if (own !== null) return { topic, problem: own, rule: "bound" };
+    if (total === null) return null;
+    const { topics, partitions } = total;
+    const problem =
       sizeProblem(policy, "max_topics", topics, before === null ? topics + 1 : topics) ??
-      sizeProblem(policy, "max_partitions", partitions, partitions + after - (before ?? 0))
-    );
+      sizeProblem(policy, "max_partitions", partitions, partitions + after - (before ?? 0));
+    return problem === null ? null : { topic, problem, rule: "total" };
   }
 
-  #selecting(topic: string): TopicPolicy[] {
-    return this.#set.policies.filter((policy) => selects(policy, topic));
+  #applying(topic: string): Steps<TopicPolicy[]> {
+    return applyingPolicies(this.#set.policies, topic);
   }
 
   #protects({ deletionProtection }: TopicPolicy, topicId: Uuid): boolean {
@@ -262,12 +276,14 @@ export class PolicyCheck implements PolicyGuard {
 }
 
 function refusalOf(policy: string, finding: Finding): Refusal {
-  const { isProtection, isHidden } = finding;
+  const { rule, isHidden } = finding;
   const isLong = finding.problem.length > MAX_PROBLEM_LENGTH;
   const problem = isLong ? `${finding.problem.slice(0, MAX_PROBLEM_LENGTH)}..` : finding.problem;
   const topic = isHidden ? "<hidden>" : finding.topic;
-  const message = isProtection
-    ? `Policy ${policy} protects topic ${topic}: ${problem}. To allow this for an hour, run \`quorate topic unprotect ${topic}\`.`
-    : `Policy ${policy} limits topic ${topic}: ${problem}. To allow this, replace the policy with \`quorate policy set\`, or run \`quorate policy delete ${policy}\`.`;
+  const message = {
+    protection: `Policy ${policy} protects topic ${topic}: ${problem}. To allow this for an hour, run \`quorate topic unprotect ${topic}\`.`,
+    bound: `Policy ${policy} limits topic ${topic}: ${problem}. To allow this, replace the policy or add a more specific one with \`quorate policy set\`.`,
+    total: `Policy ${policy} limits topic ${topic}: ${problem}. To allow this, replace the policy with \`quorate policy set\`, or run \`quorate policy delete ${policy}\`.`,
+  }[rule];
   return new Refusal(ErrorCode.POLICY_VIOLATION, message);
 }

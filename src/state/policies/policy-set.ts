@@ -2,9 +2,15 @@
 
 import type { Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
-import type { MetadataView, TopicState, ViewCache } from "../model/metadata-view.ts";
+import {
+  ConfigResource,
+  type MetadataView,
+  type TopicState,
+  type ViewCache,
+} from "../model/metadata-view.ts";
 import { ALL_NAMES, INTERNAL_TOPICS } from "../model/topic-name.ts";
 import type { TopicPolicy } from "../model/topic-policy.ts";
+import { inheritedNames } from "./retention.ts";
 
 export interface PolicySet {
   /** In name order. */
@@ -63,25 +69,32 @@ export function isInternal(name: string): boolean {
   return INTERNAL_TOPICS.includes(name) || name === "__remote_log_metadata";
 }
 
+/** Whether a policy refuses the deletion of a topic that has no exemption. */
+export function protects(policy: TopicPolicy, name: string): boolean {
+  return policy.deletionProtection && policy.action === "block" && selects(policy, name);
+}
+
 export interface TopicProtection {
   readonly isProtected: boolean;
   /** The blocking policies with deletion protection that select the topic. */
   readonly policyNames: readonly string[];
   /** Null without a current exemption. */
   readonly exemptUntilMs: number | null;
+  /** The configs that can discard messages, and that the topic does not set itself. */
+  readonly inheritedConfigs: readonly string[];
 }
 
 /** `timeMs` is the time of the quorum. */
 export function protectionOf(
+  view: MetadataView,
   { policies, exemptions }: PolicySet,
   { name, topicId }: TopicState,
   timeMs: number,
 ): TopicProtection {
-  const policyNames = policies
-    .filter((one) => one.deletionProtection && one.action === "block" && selects(one, name))
-    .map((one) => one.name);
+  const policyNames = policies.filter((one) => protects(one, name)).map((one) => one.name);
   const expirationMs = exemptions.get(topicId) ?? 0;
   const exemptUntilMs = expirationMs > timeMs ? expirationMs : null;
   const isProtected = policyNames.length > 0 && exemptUntilMs === null;
-  return { isProtected, policyNames, exemptUntilMs };
+  const inheritedConfigs = inheritedNames(view.configs(ConfigResource.TOPIC, name));
+  return { isProtected, policyNames, exemptUntilMs, inheritedConfigs };
 }

@@ -39,7 +39,9 @@ export function* validatingPolicy(
   // A warning cannot prevent anything, and may announce the policy that replaces a blocking one.
   for (const other of policy.action === "block" ? others : []) {
     yield;
-    if (other.action !== "block" || !overlap(policy, other)) continue;
+    // Of two different selections, the more specific one decides.
+    const isSame = other.patternType === policy.patternType && other.pattern === policy.pattern;
+    if (other.action !== "block" || !isSame) continue;
     yield* countSteps((policy.namePrefixes.length * other.namePrefixes.length) / PAIRS_PER_STEP);
     const problem = contradiction(policy, other) ?? contradiction(other, policy);
     if (problem !== null)

@@ -8,6 +8,7 @@ import type { Steps } from "../../base/steps.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import { ALL_NAMES } from "../model/topic-name.ts";
 import type { TopicPolicy } from "../model/topic-policy.ts";
+import { isTotal } from "./bounds.ts";
 import { isInternal, type Selection, selectedTopics, selects } from "./policy-set.ts";
 
 export interface Total {
@@ -22,7 +23,7 @@ interface Count extends Total {
 }
 
 export function hasTotal({ bounds }: TopicPolicy): boolean {
-  return bounds.some(({ name }) => name.startsWith("max_"));
+  return bounds.some(isTotal);
 }
 
 export class TopicTotals {

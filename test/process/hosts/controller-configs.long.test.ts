@@ -1,6 +1,11 @@
-/** Dynamic configs of controllers over HTTP under Miniflare. */
+/** Dynamic configs of controllers under Miniflare. */
 
+import { once } from "node:events";
+import { connect } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
+import { startBridge } from "../../../host/bridge/bridge.ts";
+import { call } from "../../../host/network/dialer/handshake.ts";
+import { freePorts } from "../../../host/ports.ts";
 import { type Deployment, deploy } from "../../harness/deployment/deployment.ts";
 import { testFolder } from "../../support/command.ts";
 
@@ -9,6 +14,24 @@ const PATIENT = { timeout: 60_000 };
 function warnedIds({ lines }: Deployment): unknown[] {
   const warnings = lines.filter(({ config }) => config === "max.connections.per.ip");
   return warnings.map(({ event, controllerId }) => `${event} ${controllerId}`).sort();
+}
+
+/** HTTP refuses this default. All controllers get the request, and the active one accepts it. */
+async function setDefaultOverKafka(url: string, token: string): Promise<number[]> {
+  const ports = new Map((await freePorts(3)).map((port, index) => [index + 1, port]));
+  const bridge = await startBridge({ url, ports, token, print: () => {} });
+  const configs = [{ name: "max.connections.per.ip", configOperation: 0, value: "3" }];
+  const resources = [{ resourceType: 4, resourceName: "", configs }];
+  const errorCodes: number[] = [];
+  for (const port of ports.values()) {
+    const socket = connect(port, "127.0.0.1");
+    await once(socket, "connect");
+    const { responses } = await call(socket, "incrementalAlterConfigs", 1, { resources });
+    errorCodes.push(...responses.map(({ errorCode }) => errorCode));
+    socket.destroy();
+  }
+  await bridge.close();
+  return errorCodes;
 }
 
 test("a connection limit is refused for a controller, and logged as a default, also after a restart", async () => {
@@ -23,7 +46,7 @@ test("a connection limit is refused for a controller, and logged as a default, a
   await expect
     .poll(() => client.brokerConfigs.alter(2, { data }).catch(String), PATIENT)
     .toContain("Controller 2 does not apply the dynamic config max.connections.per.ip.");
-  await client.clusterConfigs.alter({ data });
+  await expect.poll(() => setDefaultOverKafka(deployment.url, token), PATIENT).toContain(0);
   await expect.poll(() => warnedIds(deployment), PATIENT).toEqual(expected);
 
   await deployment.close();

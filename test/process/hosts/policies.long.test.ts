@@ -44,9 +44,13 @@ async function expectEnforced(client: QuorateClient): Promise<void> {
   const shortened = "protects topic orders: changing retention.ms from 5000 to 1 can";
   await refused(client.topics.delete("orders"), "run `quorate topic unprotect orders`");
   await refused(client.topicConfigs.set("orders", "retention.ms", "1"), shortened);
-  await refused(client.clusterConfigs.set("log.retention.ms", "1"), shortened);
-  await refused(client.brokerConfigs.set(11, "log.retention.ms", "1"), shortened);
-  await refused(client.clusterConfigs.reset("log.retention.ms"), "to the unknown value");
+  await refused(
+    client.topicConfigs.reset("orders", "retention.ms"),
+    "without its own retention.ms",
+  );
+  const inherited = "protects topic orders: changing retention.bytes from the unknown value";
+  await refused(client.clusterConfigs.set("log.retention.bytes", "1"), inherited);
+  await refused(client.brokerConfigs.set(11, "log.retention.bytes", "1"), inherited);
   expect((await client.topics.getProtection("exempt")).value.is_protected).toBe(false);
   expect((await client.policies.list().all()).map((one) => one.policy_name)).toEqual([
     "protect-exempt",

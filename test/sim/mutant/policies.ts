@@ -3,11 +3,20 @@
 import { NO_RATES } from "../world/network.ts";
 import type { Mutant } from "./mutant.ts";
 
+const withoutFaults: NonNullable<Mutant["favour"]> = (plan) => ({
+  ...plan,
+  hasPolicies: true,
+  faults: [],
+  rates: NO_RATES,
+  faultyEvents: 25_000,
+});
+
 export const POLICY_MUTANTS: readonly Mutant[] = [
   {
     name: "protection-ignored",
     detectedBy: "policies-enforced",
     description: "a topic that was never exempted counts as exempt",
+    favour: withoutFaults,
     patches: [
       {
         file: "src/state/policies/policy-check.ts",
@@ -22,18 +31,25 @@ export const POLICY_MUTANTS: readonly Mutant[] = [
     detectedBy: "policies-enforced",
     description: "the totals of a policy miss the topics that are created after the first count",
     // Each new active controller counts again.
-    favour: (plan) => ({
-      ...plan,
-      hasPolicies: true,
-      faults: [],
-      rates: NO_RATES,
-      faultyEvents: 25_000,
-    }),
+    favour: withoutFaults,
     patches: [
       {
         file: "src/state/policies/topic-totals.ts",
         find: "if (this.#counts.size === 0 || isInternal(name)) return;",
         replace: "return;",
+      },
+    ],
+  },
+  {
+    name: "exception-lifts-every-bound",
+    detectedBy: "policies-enforced",
+    description: "a narrower policy also lifts the bounds that it does not have",
+    favour: withoutFaults,
+    patches: [
+      {
+        file: "src/state/policies/exceptions.ts",
+        find: "(highest[policy.action].get(name) ?? 0)",
+        replace: "Math.max(...selecting.map(specificity))",
       },
     ],
   },

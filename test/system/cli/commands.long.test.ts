@@ -134,11 +134,11 @@ test("topics and configs are created, changed and deleted", async () => {
     status: 64,
     stderr: expect.not.stringContaining("hunter2"),
   });
-  writeFileSync(join(cwd, "secrets"), `${secret}=hunter2\n`);
-  expect((await run("config set typo=1 --file secrets --broker 11")).stderr).toMatch(
-    /^Warning: Kafka defines no broker config typo\.\n[^\n]+$/,
+  writeFileSync(join(cwd, "secrets"), "plugin.key=hunter2\n");
+  expect((await run("config set --file secrets --broker 11")).stderr).toContain(
+    "Warning: Kafka defines no broker config plugin.key.",
   );
-  expect((await run("config list --broker 11")).stdout).toContain(`${secret}  [hidden]`);
+  expect((await run("config list --broker 11")).stdout).toContain("plugin.key  [hidden]");
 
   expect(await run("topic delete t")).toEqual({
     status: 64,

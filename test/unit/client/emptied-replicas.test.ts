@@ -1,6 +1,7 @@
 /** Brokers on HTTP whose replicas change their disks: which leaders the controller elects without an operator. */
 
 import { describe, expect, test } from "vitest";
+import { logLines } from "../../../cli/inspection/log.ts";
 import { RestartCluster } from "./restart-cluster.ts";
 
 const newDiskOf = (id: number) => `NewDisk${id}`.padEnd(22, "A");
@@ -27,6 +28,7 @@ async function start(elr: boolean) {
       await cluster.register(id, [directory_id]);
       for (const { topic_name, topic_id } of await client.topics.list().all()) {
         const own = (await partitions(topic_name)).filter((one) => one.replica_ids.includes(id));
+        if (own.length === 0) continue;
         await client.brokers.assignDirectories(id, {
           broker_epoch: cluster.running.get(id)!,
           partitions: own.map(({ partition_id }) => ({
@@ -55,6 +57,24 @@ describe.each([false, true])("with ELR %s", (elr) => {
       expect(await partition()).toMatchObject({ leader_id: 13, isr: [13], replica_ids: [13, 12] });
     },
   );
+
+  test("the log reports lost messages when the last replica gets a new disk, and not before", async () => {
+    const { cluster, client, stop, startOnNewDisk } = await start(elr);
+    const losses = async () => {
+      const lines: string[] = [];
+      for await (const line of logLines(client, { from: 0, follow: false })) lines.push(line);
+      return lines
+        .join()
+        .match(/\S+(?= lost the disk of its last replica \(its messages are gone)/g);
+    };
+    await cluster.createTopic("one", 1, [11]);
+    await cluster.createTopic("two", 1, [11, 12]);
+    await stop(12, 11);
+    await startOnNewDisk(11);
+    expect(await losses()).toEqual(["one/0"]);
+    await startOnNewDisk(12);
+    expect(await losses()).toEqual(["one/0", "two/0"]);
+  });
 
   test("a stale follower is not elected after the leader's replica has moved to another disk", async () => {
     const { cluster, leaders, stop, startOnNewDisk } = await start(elr);

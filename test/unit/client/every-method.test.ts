@@ -114,6 +114,7 @@ test("the client sets, checks and deletes policies, and protects a topic", async
   await topics.protect("kept");
   expect((await topics.getProtection("kept")).value.is_protected).toBe(true);
   await topics.unprotect("kept");
+  expect(await policies.listExemptions().all()).toMatchObject([{ topic_name: "kept" }]);
   await topics.delete("kept");
   for (const { policy_name } of await policies.list().all()) await policies.delete(policy_name);
   expect(await policies.list().all()).toEqual([]);

@@ -70,6 +70,7 @@ const READS: Reads = {
   "replica-counts": { what: "replica-counts", brokerId: null, from: null },
   policies: { what: "policies", page },
   "policy-violations": { what: "policy-violations", policyName: null, from: null },
+  exemptions: { what: "exemptions" },
   "topic-protection": { what: "topic-protection", name: "large" },
   "absent-brokers": { what: "absent-brokers" },
   "stop-risks": { what: "stop-risks", brokerIds: [1, 2], absentIds: [], from: null },

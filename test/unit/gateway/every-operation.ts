@@ -138,6 +138,7 @@ const WRITTEN: readonly Example[] = [
   { operationId: "listPolicies" },
   { operationId: "checkPolicies" },
   { operationId: "unprotectTopic", params: TOPIC },
+  { operationId: "listExemptions" },
   { operationId: "deletePolicy", params: { policy_name: "production" }, status: 204 },
   { operationId: "listTopics", query: { page_size: "10" } },
   {

@@ -186,6 +186,15 @@ export class LiveGateway implements ControllerDirectory {
     return body.access_token;
   }
 
+  /** Uses Kafka's protocol, for the configs that HTTP refuses. Returns the offset of the change. */
+  setBrokerConfig(brokerId: number, name: string, value: string): number {
+    const { cluster } = this;
+    const configs = [{ name, configOperation: 0, value }];
+    const resources = [{ resourceType: 4, resourceName: String(brokerId), configs }];
+    cluster.callAsPeer(cluster.leader(), "incrementalAlterConfigs", { resources });
+    return cluster.parts(cluster.leader()).metadata.view().offset;
+  }
+
   get(path: string): Promise<Answer> {
     return this.ask("GET", path);
   }

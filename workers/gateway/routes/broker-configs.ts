@@ -14,11 +14,13 @@ import { type ConfigRouteOptions, configRoutes, READ } from "./config-routes.ts"
 const ON_CLUSTER = { resourceType: "CLUSTER", resource: "cluster" } as const;
 const DYNAMIC_ONLY =
   "Dynamic configs only. Controllers do not know the static configs in a broker's properties file.";
+const NEEDS_BROKER = "A config that only a broker can validate needs kafka-configs.sh.";
 
 const ofAllBrokers: ConfigRouteOptions = {
   operationNoun: "Cluster",
   resourceLabel: "all brokers",
   description: DYNAMIC_ONLY,
+  refusal: NEEDS_BROKER,
   path: `${CLUSTER}/broker-configs`,
   params: {},
   schemas: { one: TOPIC_SCHEMAS.KafkaClusterConfig, list: TOPIC_SCHEMAS.KafkaClusterConfigList },
@@ -34,6 +36,7 @@ const ofBroker: ConfigRouteOptions = {
   operationNoun: "Broker",
   resourceLabel: "a broker",
   description: DYNAMIC_ONLY,
+  refusal: NEEDS_BROKER,
   path: `${BROKER}/configs`,
   params: { broker_id: brokerId },
   errors: UNKNOWN_BROKER,

@@ -3,6 +3,7 @@
 import * as v from "valibot";
 import type { ConfigResourceRef } from "../../../src/controller/api/api.ts";
 import { whyIgnored } from "../../../src/state/configs/broker-config.ts";
+import { rejectionRisk } from "../../../src/state/configs/broker-validation.ts";
 import { ConfigOperation } from "../../../src/state/configs/config-resources.ts";
 import type { DescribedConfig } from "../../../src/state/configs/described-config.ts";
 import { ConfigResource } from "../../../src/state/model/metadata-view.ts";
@@ -181,14 +182,25 @@ function requireApplicable(broker: ConfigResourceRef, changes: readonly ConfigCh
   }
 }
 
+/** The first reason for which a broker may reject these changes. A removal is the way to repair a rejected value. */
+function firstRejectionRisk(changes: readonly ConfigChange[]): string | null {
+  const risks = changes.map(({ name, value }) =>
+    value === null ? null : rejectionRisk(name, value),
+  );
+  return risks.find((risk) => risk !== null) ?? null;
+}
+
 /** Alters configs of one resource atomically. */
 export async function alterConfigs(
   call: AnyCall,
   resource: ConfigResourceRef,
   changes: readonly ConfigChange[],
-  { validateOnly }: AlterOptions = { validateOnly: false },
+  options: AlterOptions = { validateOnly: false },
 ): Promise<Response> {
   if (resource.type === "broker") requireApplicable(resource, changes);
+  const risk = resource.type === "broker" ? firstRejectionRisk(changes) : null;
+  // The controller's refusal comes first: Kafka's tool is no remedy without the permission, or for the id of a controller.
+  const validateOnly = options.validateOnly || risk !== null;
   const { responses } = await call.quorumClient.write(
     "incrementalAlterConfigs",
     { resources: [alteration(resource, changes)], validateOnly },
@@ -197,5 +209,6 @@ export async function alterConfigs(
   const [altered] = responses;
   if (altered === undefined) throw new Error("Cannot read the response: it has no resource");
   requireNoError(altered.errorCode, altered.errorMessage);
+  if (risk !== null) throw kafkaError("INVALID_CONFIG", risk);
   return call.nothing();
 }

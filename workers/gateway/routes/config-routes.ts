@@ -44,6 +44,8 @@ export interface ConfigRouteOptions<One extends v.GenericSchema<object> = v.Gene
   readonly permissionOn: Pick<RoutePermission, "resourceType" | "resource">;
   /** Whether all configs of the resource type are known, so that changes to others are refused with 404. */
   readonly refusesUnknownConfigs: boolean;
+  /** A sentence with a further reason to refuse a change. */
+  readonly refusal?: string;
   /** The error for a resource that does not exist. */
   readonly errors?: RouteErrors;
   resourceOf(params: Params): ConfigResourceRef;
@@ -128,7 +130,8 @@ function changingRoutes(of: ConfigRouteOptions): readonly Route[] {
     responses: CHANGED,
     errors: {
       ...(of.refusesUnknownConfigs && { 404: "A config is unknown." }),
-      40002: "The name or the value of a config is invalid, or a policy refuses the change.",
+      40002:
+        `The name or the value of a config is invalid, or a policy refuses the change. ${of.refusal ?? ""}`.trim(),
       ...of.errors,
     },
     permission: { operation: CHANGE, ...of.permissionOn },

@@ -1,4 +1,4 @@
-/** Routes that set, list, delete and check topic policies, and that protect and exempt a topic. */
+/** Routes that set, list, delete and check topic policies. */
 
 import * as v from "valibot";
 import { present } from "../../../src/base/assert.ts";
@@ -13,24 +13,18 @@ import {
 import { boundOf } from "../../../src/state/policies/bounds.ts";
 import { POLICY_ADVICE } from "../../../src/state/policies/decide-policy-change.ts";
 import {
+  type InheritingTopic,
   MAX_REPORTED_VIOLATIONS,
   totalViolations,
 } from "../../../src/state/policies/existing-violations.ts";
 import type { Violation } from "../../../src/state/policies/policy-check.ts";
-import type { TopicProtection } from "../../../src/state/policies/policy-set.ts";
 import { MAX_POLICY_NAME_LENGTH } from "../../../src/state/policies/policy-validation.ts";
 import type { Total } from "../../../src/state/policies/topic-totals.ts";
-import { kafkaError, notFound } from "../http/kafka-error.ts";
+import { notFound } from "../http/kafka-error.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { boolean, fields, int32, listOf, oneOf, text } from "../routing/input.ts";
-import {
-  consistencyQuery,
-  pageOf,
-  pageQuery,
-  requireTopicName,
-  topicName,
-} from "../routing/parameters.ts";
+import { consistencyQuery, pageOf, pageQuery } from "../routing/parameters.ts";
 import type { Links } from "../routing/presentation.ts";
 import {
   ALTER_CLUSTER,
@@ -38,15 +32,13 @@ import {
   READ_CLUSTER,
   type Route,
   route,
-  UNKNOWN_TOPIC,
 } from "../routing/route.ts";
 import { POLICY_SCHEMAS, policyField, range } from "../schemas/policy-schemas.ts";
-import { onTopicOfPath, TOPIC } from "./topics.ts";
 
 const POLICIES = `${CLUSTER}/policies`;
 const policyName = v.pipe(text(MAX_POLICY_NAME_LENGTH), v.description("The name of the policy."));
 
-const CHANGE = {
+export const CHANGE = {
   tag: "Policies",
   permission: ALTER_CLUSTER,
   followerAdvice: POLICY_ADVICE,
@@ -127,7 +119,7 @@ const set = route({
   client: "policies.set",
   summary: "Add or replace a topic policy",
   description:
-    "Every policy that selects a topic applies to it, for all clients including superusers. Existing topics stay as they are.",
+    "Policies bind all clients, including superusers. The most specific one decides each bound of a topic, but lifts no deletion protection and no total. Existing topics stay as they are.",
   params: { policy_name: policyName },
   body: fields({
     pattern_type: policyField("pattern_type", oneOf(PATTERN_TYPES)),
@@ -191,6 +183,8 @@ async function readViolations(quorumClient: QuorumClient, policyName: string | n
   const ofTopics: Violation[] = [];
   let totals: Total[] = [];
   let count = 0;
+  const inheriting: InheritingTopic[] = [];
+  let inheritingCount = 0;
   for (let from: string | null = null; ; ) {
     const read: ReadOf<"policy-violations"> = { what: "policy-violations", policyName, from };
     const part = await quorumClient.read(read);
@@ -201,6 +195,8 @@ async function readViolations(quorumClient: QuorumClient, policyName: string | n
     }));
     count += part.violationCount;
     if (ofTopics.length < MAX_REPORTED_VIOLATIONS) ofTopics.push(...part.violations);
+    inheritingCount += part.inheritingCount;
+    inheriting.push(...part.inheriting.slice(0, MAX_REPORTED_VIOLATIONS - inheriting.length));
     from = part.next;
     if (from !== null) continue;
     if (policyName !== null && part.policies.length === 0)
@@ -209,7 +205,7 @@ async function readViolations(quorumClient: QuorumClient, policyName: string | n
       totalViolations(policy, present(totals[index], "Each policy has totals")),
     );
     const violations = [...ofTotals, ...ofTopics].slice(0, MAX_REPORTED_VIOLATIONS);
-    return { violations, count: ofTotals.length + count };
+    return { violations, count: ofTotals.length + count, inheriting, inheritingCount };
   }
 }
 
@@ -226,7 +222,10 @@ const check = route({
   permission: READ_CLUSTER,
   async handle(call) {
     const { policy_name: name = null } = call.query;
-    const { violations, count } = await readViolations(call.quorumClient, name);
+    const { violations, count, inheriting, inheritingCount } = await readViolations(
+      call.quorumClient,
+      name,
+    );
     return call.ok({
       ...call.links.singleton("KafkaPolicyCheck", "policy-check"),
       violation_count: count,
@@ -236,88 +235,10 @@ const check = route({
         topic_name: topic,
         problem,
       })),
+      inheriting_topic_count: inheritingCount,
+      inheriting_topics: inheriting.map(({ topic, configs }) => ({ topic_name: topic, configs })),
     });
   },
 });
 
-const PROTECTION = {
-  path: `${TOPIC}/protection`,
-  params: { topic_name: topicName },
-  responses: {
-    200: { description: "The protection.", schema: POLICY_SCHEMAS.KafkaTopicProtection },
-  },
-} as const;
-
-function protectionJson(links: Links, topic: string, protection?: TopicProtection | null) {
-  if (!protection) throw kafkaError("UNKNOWN_TOPIC_OR_PARTITION", null);
-  return {
-    ...links.singleton("KafkaTopicProtection", `topics/${topic}/protection`),
-    topic_name: topic,
-    is_protected: protection.isProtected,
-    policy_names: protection.policyNames,
-    exempt_until_timestamp_ms: protection.exemptUntilMs,
-  };
-}
-
-const getProtection = route({
-  ...PROTECTION,
-  method: "GET",
-  operationId: "getTopicProtection",
-  client: "topics.getProtection",
-  tag: "Policies",
-  summary: "Tell whether a topic is protected",
-  query: consistencyQuery,
-  errors: UNKNOWN_TOPIC,
-  permission: { operation: "DESCRIBE", resourceType: "TOPIC", resource: onTopicOfPath },
-  async handle(call) {
-    const name = requireTopicName(call.params.topic_name);
-    const { protection } = await call.quorumClient.read({ what: "topic-protection", name });
-    return call.ok(protectionJson(call.links, name, protection));
-  },
-});
-
-function protectionChange(
-  what: "protect" | "unprotect",
-  texts: Pick<Route, "method" | "summary"> & { description: string; refusal: string },
-): Route {
-  const { refusal, ...declaration } = texts;
-  return route({
-    ...CHANGE,
-    ...PROTECTION,
-    ...declaration,
-    operationId: `${what}Topic`,
-    client: `topics.${what}`,
-    errors: { ...UNKNOWN_TOPIC, 40002: refusal },
-    async handle(call) {
-      const topic = requireTopicName(call.params.topic_name);
-      const reply = await call.quorumClient.call("change-policy", { change: { what, topic } });
-      return call.ok(protectionJson(call.links, topic, reply.protection));
-    },
-  });
-}
-
-const protect = protectionChange("protect", {
-  method: "PUT",
-  summary: "Protect a topic from deletion, and from configs that discard its messages",
-  description: "Adds the policy protect-{topic_name}, and ends an exemption of the topic.",
-  refusal:
-    "Another policy has that name, there are too many policies, or the quorum has Apache voters.",
-});
-
-const unprotect = protectionChange("unprotect", {
-  method: "DELETE",
-  summary: "Exempt a topic from deletion protection for an hour",
-  description:
-    "The policies stay, and their bounds still apply. Changes nothing if none protects the topic.",
-  refusal: "Too many topics are exempt.",
-});
-
-export const policyRoutes: readonly Route[] = [
-  list,
-  set,
-  remove,
-  check,
-  getProtection,
-  protect,
-  unprotect,
-];
+export const policyRoutes: readonly Route[] = [list, set, remove, check];

@@ -21,6 +21,7 @@ export function recordJson(record: LogRecordJson) {
     topic_name: record.topicName,
     cause: causeJson(record.cause),
     voter_change: voterChangeJson(record.voterChange),
+    empties_last_replica: record.emptiesLastReplica,
     // The JSON of a record is always an object.
     data: record.data as Readonly<Record<string, unknown>>,
   };

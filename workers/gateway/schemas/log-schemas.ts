@@ -22,6 +22,14 @@ const LogRecord = v.strictObject({
   ),
   cause: v.optional(Cause),
   voter_change: v.optional(VoterSetChange),
+  empties_last_replica: v.optional(
+    v.pipe(
+      v.boolean(),
+      v.description(
+        "True for the change after which every replica of a partition is on a new disk.",
+      ),
+    ),
+  ),
   data: v.pipe(
     v.looseObject({}),
     v.description(

@@ -64,6 +64,24 @@ const Violation = v.strictObject({
   problem: v.pipe(v.string(), v.description("Names the value and the bound.")),
 });
 
+const InheritingTopic = v.strictObject({
+  topic_name: v.string(),
+  configs: v.pipe(
+    v.array(
+      v.strictObject({
+        name: v.string(),
+        value: v.pipe(v.nullable(v.string()), v.description("Null if it is unknown.")),
+      }),
+    ),
+    v.description("The configs to set on the topic, with the values that the brokers use."),
+  ),
+});
+
+const KafkaTopicExemption = item("KafkaTopicExemption", {
+  topic_name: v.string(),
+  exempt_until_timestamp_ms: v.pipe(count, v.description("When the exemption ends.")),
+});
+
 export const POLICY_SCHEMAS = {
   KafkaPolicy,
   KafkaPolicyList: list("KafkaPolicyList", KafkaPolicy),
@@ -73,7 +91,19 @@ export const POLICY_SCHEMAS = {
       v.array(Violation),
       v.description(`The first ${MAX_REPORTED_VIOLATIONS}: those of totals, then by topic.`),
     ),
+    inheriting_topic_count: v.pipe(
+      count,
+      v.description(
+        "The number of protected topics that take their retention or cleanup policy from the brokers.",
+      ),
+    ),
+    inheriting_topics: v.pipe(
+      v.array(InheritingTopic),
+      v.description(`The first ${MAX_REPORTED_VIOLATIONS} of them. They are no violations.`),
+    ),
   }),
+  KafkaTopicExemption,
+  KafkaTopicExemptionList: list("KafkaTopicExemptionList", KafkaTopicExemption),
   KafkaTopicProtection: item("KafkaTopicProtection", {
     topic_name: v.string(),
     is_protected: v.pipe(v.boolean(), v.description("Whether a deletion would be refused now.")),
@@ -84,6 +114,18 @@ export const POLICY_SCHEMAS = {
     exempt_until_timestamp_ms: v.pipe(
       v.nullable(count),
       v.description("When the exemption of the topic ends; null without one."),
+    ),
+    inherited_configs: v.pipe(
+      v.array(v.string()),
+      v.description(
+        "The configs that can discard messages, and that the topic takes from the brokers. Protection cannot guarantee them.",
+      ),
+    ),
+    written_configs: v.optional(
+      v.pipe(
+        v.array(v.strictObject({ name: v.string(), value: v.string() })),
+        v.description("Only from protectTopic: the defaults that it has written on the topic."),
+      ),
     ),
   }),
 };

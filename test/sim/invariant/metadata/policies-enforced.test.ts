@@ -15,6 +15,8 @@ const policy = (fields: object) =>
   });
 const bounded = (name: string, min: string | null, max: string | null) =>
   policy({ bounds: [{ name, min, max, allowed: [] }] });
+const exception = (name: string, action = "block") =>
+  policy({ name: "q", pattern: "a", action, bounds: [{ name, min: null, max: "9", allowed: [] }] });
 const partition = (topicId: string) => record("partition", { topicId, replicas: [1] });
 const exemption = (expirationMs: number) =>
   record("topicExemption", { topicId: TOPIC_A, expirationMs });
@@ -39,6 +41,10 @@ test.each([
   ["the policy is for others", [policy({ deletionProtection: true, pattern: "b" }), DELETION]],
   ["a deletion makes room", [bounded("max_topics", null, "1"), DELETION, ...CREATION]],
   ["an older topic grows", [bounded("replication_factor", "2", null), partition(TOPIC_A)]],
+  [
+    "a narrower policy allows more",
+    [bounded("partitions", null, "1"), exception("partitions"), partition(TOPIC_A)],
+  ],
 ])("accepted: %s", (_, records) => {
   expect(() => observe(records)).not.toThrow();
 });
@@ -49,6 +55,15 @@ test.each([
   ["b brings max_topics to 2", [bounded("max_topics", null, "1"), ...CREATION]],
   ["b brings max_partitions to 2", [bounded("max_partitions", null, "1"), ...CREATION]],
   ["b brings replication_factor to 1", [bounded("replication_factor", "2", null), ...CREATION]],
+  ["a is deleted", [PROTECTION, exception("partitions"), DELETION]],
+  [
+    "a brings partitions to 2",
+    [bounded("partitions", null, "1"), exception("partitions", "warn"), partition(TOPIC_A)],
+  ],
+  [
+    "a brings max_partitions to 2",
+    [bounded("max_partitions", null, "1"), exception("max_partitions"), partition(TOPIC_A)],
+  ],
 ])("rejected: %s", (fact, records) => {
   expect(() => observe(records)).toThrow(`${fact} against policy p`);
 });

@@ -1,6 +1,7 @@
 /**
  * No committed change breaks a blocking policy that precedes it in the log: a protected topic is deleted only with an
  * exemption, and new topics and partitions stay within the bounds on sizes and totals (docs/operating/policies.md).
+ * A narrower policy replaces a bound on sizes, but no total and no protection.
  */
 
 import type { MetadataRecord } from "../../../../src/protocol/metadata-record.ts";
@@ -64,9 +65,17 @@ export class PoliciesEnforced implements Invariant {
         const size = sizes[name];
         if (size === undefined || (size >= Number(min ?? 0) && size <= Number(max ?? size)))
           continue;
+        if (!name.startsWith("max_") && this.#hasException(topic, policy, name)) continue;
         this.#fail(policy, `${topic.name} brings ${name} to ${size}`, at);
       }
     }
+  }
+
+  #hasException(topic: Topic, general: Policy, boundName: string): boolean {
+    if (general.patternType === "LITERAL") return false;
+    return this.#blocking(topic)
+      .filter((one) => one.patternType === "LITERAL" || !general.pattern.startsWith(one.pattern))
+      .some(({ bounds }) => bounds.some(({ name }) => name === boundName));
   }
 
   #blocking(topic: Topic): Policy[] {

@@ -109,6 +109,7 @@ const READS: RequiredAcls = {
     OF_CLUSTER,
   ],
   policies: [{ what: "policies", page: ALL }, clusterAcl(DESCRIBE), OF_CLUSTER],
+  exemptions: [{ what: "exemptions" }, clusterAcl(DESCRIBE), OF_CLUSTER],
   "policy-violations": [
     { what: "policy-violations", policyName: null, from: null },
     clusterAcl(AclOperation.READ),

@@ -1,11 +1,12 @@
 /** Bounds, totals and name prefixes, their warnings, and the validation of policies. */
 
 import { beforeAll, expect, test } from "vitest";
-import { BROKER_IDS, PolicyCluster } from "./policy-cluster.ts";
-
-function refusal(policy: string, topic: string, problem: string): string {
-  return `Policy ${policy} limits topic ${topic}: ${problem}. To allow this, replace the policy with \`quorate policy set\`, or run \`quorate policy delete ${policy}\`.`;
-}
+import {
+  BROKER_IDS,
+  PolicyCluster,
+  boundRefusal as refusal,
+  totalRefusal,
+} from "./policy-cluster.ts";
 
 let cluster: PolicyCluster;
 beforeAll(async () => {
@@ -64,7 +65,7 @@ test("a default of the brokers cannot move a topic out of its bounds", () => {
 test("a refusal keeps its remedy if the policy has very many prefixes", async () => {
   const name_prefixes = Array.from({ length: 200 }, (_, index) => `many.team-${index}`);
   await cluster.set("many", "many.", { name_prefixes });
-  expect(cluster.create(["many.x"], {})[0]).toMatch(/\.\.\. To allow .* delete many`\.$/);
+  expect(cluster.create(["many.x"], {})[0]).toMatch(/\.\.\. To allow .* policy set`\.$/);
 });
 
 test("no reassignment or operation lowers the replication factor below the minimum", async () => {
@@ -140,7 +141,7 @@ test("the check lists the violations of an older topic, which can be repaired in
 });
 
 test("totals count the earlier topics of a request, and neither dry runs nor deleted topics", async () => {
-  const tooMany = (topic: string, total: string) => refusal("t", topic, `a total of ${total}`);
+  const tooMany = (topic: string, total: string) => totalRefusal("t", topic, `a total of ${total}`);
   cluster.add("t.0");
   await cluster.set("t", "t.", { max_topics: 3, max_partitions: 5 });
   const expected = ["ok", "ok", tooMany("t.3", "4 topics is above the maximum of 3")];
@@ -157,7 +158,7 @@ test("totals count the earlier topics of a request, and neither dry runs nor del
 test("totals include the topics that were created while there was no policy, and survive a failover", async () => {
   const own = await PolicyCluster.start();
   const full = (topic: string) =>
-    refusal("t", topic, "a total of 4 topics is above the maximum of 3");
+    totalRefusal("t", topic, "a total of 4 topics is above the maximum of 3");
   await own.set("t", "", { max_topics: 3 });
   own.add("a");
   await own.client.policies.delete("t");
@@ -240,11 +241,11 @@ test.each([
   [bound("cleanup.policy", { min: "delete" }), "cleanup.policy is no number"],
   [bound("cleanup.policy", { allowed: ["erase"] }), "Invalid value erase"],
   [
-    { pattern: "a.b", partitions: { min: 5 } },
+    { pattern: "a.", partitions: { min: 5 } },
     "policy a applies to the same topics, and with it no value of partitions is allowed",
   ],
   [
-    { pattern: "", name_prefixes: ["b"] },
+    { pattern: "a.", name_prefixes: ["a.b"] },
     "policy a applies to the same topics, and with it no name is allowed",
   ],
 ])("the policy %j is rejected with the reason", async (rules, problem) => {

@@ -24,6 +24,14 @@ function outcome({ errorCode, errorMessage }: { errorCode: number; errorMessage:
   return errorName(errorCode) === "POLICY_VIOLATION" ? errorMessage : errorName(errorCode);
 }
 
+export function boundRefusal(policy: string, topic: string, problem: string): string {
+  return `Policy ${policy} limits topic ${topic}: ${problem}. To allow this, replace the policy or add a more specific one with \`quorate policy set\`.`;
+}
+
+export function totalRefusal(policy: string, topic: string, problem: string): string {
+  return `Policy ${policy} limits topic ${topic}: ${problem}. To allow this, replace the policy with \`quorate policy set\`, or run \`quorate policy delete ${policy}\`.`;
+}
+
 function resourceOf(resource: Resource) {
   const resourceType = typeof resource === "string" ? ConfigResource.TOPIC : ConfigResource.BROKER;
   return { resourceType, resourceName: String(resource ?? "") };

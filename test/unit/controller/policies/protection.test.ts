@@ -42,19 +42,17 @@ test("a protected topic survives its deletion by name and by id, and the others 
 test.each([
   ["retention.ms", "2000", "1999", "2000", "1999"],
   ["retention.ms", "-1", " +9000 ", "-1 (unlimited)", "9000"],
-  ["retention.ms", "2000", null, "2000", UNKNOWN],
   ["retention.ms", null, "9000", UNKNOWN, "9000"],
   ["retention.bytes", "-5", "1", "-1 (unlimited)", "1"],
   ["cleanup.policy", "compact", "delete, compact", "compact", "compact,delete"],
   ["cleanup.policy", "delete", "compact", "delete", "compact"],
-  ["cleanup.policy", "compact", null, "compact", UNKNOWN],
   ["cleanup.policy", null, "delete", UNKNOWN, "delete"],
 ])("%s cannot change from %s to %s", (name, before, after, from, to) => {
   const topic = `kept-${topicCount++}`;
   shared.add(topic, { configs: before === null ? {} : { [name]: before } });
   const { offset } = shared.view;
   const expected = [discards(topic, name, from, to)];
-  const all = after === null ? {} : { [name]: after };
+  const all = { [name]: after };
   expect(shared.alter([topic, { [name]: after }])).toEqual(expected);
   expect(shared.replace(topic, all)).toEqual(expected);
   expect(shared.replace(topic, all, true)).toEqual(expected);
@@ -63,6 +61,7 @@ test.each([
 
 test.each([
   [{ "retention.ms": "2000" }, { "retention.ms": "2001" }],
+  [{}, { "retention.ms": "9223372036854775807" }],
   [{}, { "retention.ms": "-1", "retention.bytes": "-1" }],
   [{ "cleanup.policy": "compact,delete" }, { "cleanup.policy": "delete,compact" }],
   [{ "cleanup.policy": "compact,delete" }, { "cleanup.policy": "compact" }],
@@ -105,17 +104,26 @@ test("the defaults of the cluster and of each broker cannot shorten a topic that
   expect(cluster.alter([null, retention("-2")], [12, retention(null)])).toEqual(["ok", "ok"]);
 });
 
-test("two changes of one request cannot shorten a topic together", async () => {
+test.each([
+  ["retention.ms", "-1"],
+  ["retention.bytes", "-1"],
+  ["cleanup.policy", "compact"],
+])("a topic keeps its own %s, even if the default is the same", async (name, value) => {
   const cluster = await protectedCluster();
-  cluster.alter([null, { "log.retention.ms": "9000" }]);
+  cluster.alter([null, { [`log.${name}`]: value }]);
+  cluster.add("kept", { configs: { [name]: value } });
+  const problem = `without its own ${name}, the defaults of the brokers can discard messages`;
+  expect(cluster.alter(["kept", { [name]: null }])).toEqual([refusal("kept", problem)]);
+  expect(cluster.replace("kept", {})).toEqual([refusal("kept", problem)]);
+});
+
+test("a topic that is compacted only by default cannot get a lower retention", async () => {
+  const cluster = await protectedCluster();
+  cluster.alter([null, { "log.cleanup.policy": "compact" }]);
   cluster.add("kept", { configs: { "retention.ms": "5000" } });
-  const changes = [
-    ["kept", { "retention.ms": null }],
-    [null, { "log.retention.ms": "1" }],
-  ] as const;
-  const refused = cluster.alter(...changes).filter((outcome) => outcome !== "ok");
-  expect(refused).toHaveLength(1);
-  expect(refused[0]).toMatch(/retention.ms from (5000|9000) to 1 can/);
+  expect(cluster.alter(["kept", { "retention.ms": "1" }])).toEqual([
+    discards("kept", "retention.ms", "5000", "1"),
+  ]);
 });
 
 test("an exemption lasts an hour, also after a restart, and belongs to the id of its topic", async () => {
@@ -162,6 +170,17 @@ test("a topic without protection gets no exemption, which would lift a later one
   await shared.client.topics.unprotect("late");
   await shared.set("late", "late", { deletion_protection: true });
   expect((await shared.client.topics.getProtection("late")).value.is_protected).toBe(true);
+});
+
+test("a new protection ends the exemptions of its topics, and a repeated one does not", async () => {
+  const cluster = await protectedCluster();
+  cluster.add(["kept-a", "kept-b"]);
+  for (const name of ["kept-a", "kept-b"]) await cluster.client.topics.unprotect(name);
+  await cluster.set("keep", "kept", { deletion_protection: true });
+  await cluster.set("later", "kept-a", { deletion_protection: true });
+  expect(cluster.delete("kept-a")).toEqual([refusal("kept-a", DELETION)]);
+  expect(cluster.delete("kept-b")).toEqual(["ok"]);
+  expect(await cluster.client.policies.listExemptions().all()).toEqual([]);
 });
 
 test("a refused default does not name a topic that the caller may not describe", async () => {

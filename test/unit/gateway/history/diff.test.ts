@@ -140,7 +140,7 @@ test("omit_implied leaves out exactly the partitions of added and removed topics
 test("a changed secret is a change whose values are hidden", async () => {
   const { gateway, client } = live;
   const set = async (value: string) => {
-    await gateway.ask("PUT", "/brokers/102/configs/listener.name.a.ssl.key.password", { value });
+    gateway.setBrokerConfig(102, "listener.name.a.ssl.key.password", value);
     await gateway.ask("PUT", SCRAM, { password: value });
     return offsetOf(client.log.batch());
   };

@@ -199,8 +199,7 @@ test("broker configs override the configs of all brokers", async () => {
 });
 
 test("password configs of brokers have no value in responses", async () => {
-  const path = "/brokers/101/configs/listener.name.internal.ssl.keystore.password";
-  expect((await gateway.ask("PUT", path, { value: "swordfish" })).status).toBe(204);
+  gateway.setBrokerConfig(101, "listener.name.internal.ssl.keystore.password", "swordfish");
   const { body } = await gateway.get("/brokers/101/configs");
   expect(JSON.stringify(body)).not.toContain("swordfish");
   expect(body.data).toMatchObject([

@@ -166,23 +166,23 @@ test.each(["super.users", `${LISTENER}plain.sasl.jaas.config`, "log.cleaner.thre
   },
 );
 
-test("an ignored default is logged once for each value and each start, and not after its deletion", async () => {
+test("an ignored default is logged once for each value and each start, and not after its deletion", () => {
   const quorum = new Quorum();
-  const { cluster, gateway } = quorum;
-  const set = (value: string) => gateway.ask("PUT", "/broker-configs/max.connections", { value });
+  const { cluster } = quorum;
+  const set = (value: string) => quorum.alter("", "max.connections", value);
   const restart = (): string[] => {
     const id = cluster.ids.find((one) => one !== cluster.leader())!;
     cluster.kill(id);
     cluster.start(id);
     return [...quorum.takeWarnings(), ...quorum.takeWarnings()];
   };
-  await set("7");
+  set("7");
   expect(quorum.takeWarnings()).toHaveLength(3);
-  await set("7");
+  set("7");
   quorum.alter("", "log.retention.ms", "7");
   quorum.alter("", "listener.name.clients.max.connections", "7");
   expect(quorum.takeWarnings()).toEqual([]);
-  await set("8");
+  set("8");
   expect(quorum.takeWarnings()).toHaveLength(3);
   expect(restart()).toHaveLength(1);
   quorum.alter("", "max.connections", null);

@@ -15,7 +15,7 @@ beforeEach(async () => {
     properties: { ...WITH_AUTHORIZER, "super.users": "User:admin" },
   });
   await gateway.join(101);
-  await gateway.ask("PUT", `/brokers/101/configs/${PASSWORD}`, { value: "swordfish" });
+  gateway.setBrokerConfig(101, PASSWORD, "swordfish");
   await gateway.ask("PUT", "/broker-configs/log.retention.ms", { value: "7" });
   await gateway.ask("PUT", "/broker-configs/of.a.plugin", { value: "tuna" });
   await gateway.ask("DELETE", "/broker-configs/of.a.plugin");

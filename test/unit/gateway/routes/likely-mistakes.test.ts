@@ -14,7 +14,23 @@ beforeAll(async () => {
   await client.topics.create({ topic_name: "greetings", partitions_count: 3 });
 });
 
+const needsBroker = (name: string) =>
+  `Only a broker can validate ${name}, and a value that it rejects disables its other dynamic configs too. Set it with \`kafka-configs.sh --bootstrap-server <broker>\`.`;
+
 test.each([
+  ["/broker-configs", "num.replica.fetchers=4", needsBroker("num.replica.fetchers")],
+  ["/broker-configs", "log.local.retention.ms=-1", needsBroker("log.local.retention.ms")],
+  ["/brokers/11/configs", "log.cleaner.threads=4", needsBroker("log.cleaner.threads")],
+  [
+    "/brokers/11/configs",
+    "listener.name.a.plain.sasl.jaas.config=hunter2",
+    needsBroker("listener.name.a.plain.sasl.jaas.config"),
+  ],
+  [
+    "/broker-configs",
+    "log.retention.ms=0",
+    "Invalid value 0 for configuration log.retention.ms: Value must be -1 (unlimited) or at least 1",
+  ],
   [
     "/brokers/11/configs",
     "log.retention.hours=1",
@@ -45,20 +61,44 @@ test.each([
     "num.io.threads=many",
     "Invalid value many for configuration num.io.threads: Expected a value of type INT",
   ],
-])("%s refuses %s, which a broker would ignore, also in a dry run", async (path, pair, message) => {
-  const [name, value] = pair.split("=");
-  for (const { status, body } of [
-    await gateway.ask("PUT", `${path}/${name}`, { value }),
-    await gateway.ask("POST", `${path}:alter`, { data: [{ name, value }], validate_only: true }),
-  ]) {
-    expect([status, body]).toEqual([400, { error_code: 40002, message }]);
-  }
+])(
+  "%s refuses %s, which a broker may not apply, also in a dry run",
+  async (path, pair, message) => {
+    const [name, value] = pair.split("=");
+    for (const { status, body } of [
+      await gateway.ask("PUT", `${path}/${name}`, { value }),
+      await gateway.ask("POST", `${path}:alter`, { data: [{ name, value }], validate_only: true }),
+    ]) {
+      expect([status, body]).toEqual([400, { error_code: 40002, message }]);
+    }
+    expect((await gateway.get(path)).body.data).toEqual([]);
+  },
+);
+
+test.each(["APPEND", "SUBTRACT"] as const)(
+  "%s needs a broker too, and refuses its whole batch",
+  async (operation) => {
+    const data = [
+      { name: "log.retention.ms", value: "1" },
+      { name: "metric.reporters", value: "a", operation },
+    ];
+    await expect(client.clusterConfigs.alter({ data })).rejects.toThrow(
+      needsBroker("metric.reporters"),
+    );
+    expect(await client.clusterConfigs.list().all()).toEqual([]);
+  },
+);
+
+test("unclean.leader.election.enable is stored without the spaces that would make it count as false", async () => {
+  const name = "unclean.leader.election.enable";
+  await client.topics.create({ topic_name: "spaced", configs: [{ name, value: " true" }] });
+  await client.topicConfigs.set("greetings", name, "true ");
+  const view = gateway.cluster.parts(gateway.cluster.leader()).metadata.view();
+  expect([...view.uncleanTopics("")]).toEqual(["greetings", "spaced"]);
 });
 
 test("the Kafka protocol stores an ignored broker config as Apache does, and HTTP can remove it", async () => {
-  const configs = [{ name: "log.retention.hours", configOperation: 0, value: "1" }];
-  const resources = [{ resourceType: 4, resourceName: "11", configs }];
-  gateway.cluster.callAsPeer(gateway.cluster.leader(), "incrementalAlterConfigs", { resources });
+  gateway.setBrokerConfig(11, "log.retention.hours", "1");
   await client.brokerConfigs.reset(11, "log.retention.hours");
   const { value } = await client.log.read({ types: ["CONFIG_RECORD"], broker: 11 });
   expect(value.data.map(({ data }) => data.value)).toEqual(["1", null]);

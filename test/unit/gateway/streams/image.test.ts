@@ -94,10 +94,7 @@ test("the image has a line for every resource between IMAGE and END", async () =
 test("the image has no values of sensitive broker configs", async () => {
   const secret = "listener.name.internal.ssl.keystore.password";
   const configs = { [secret]: "swordfish", "of.a.plugin": "tuna", "log.retention.ms": "7" };
-  for (const [name, value] of Object.entries(configs)) {
-    const { status } = await gateway.ask("PUT", `/brokers/101/configs/${name}`, { value });
-    expect(status).toBe(204);
-  }
+  for (const [name, value] of Object.entries(configs)) gateway.setBrokerConfig(101, name, value);
   const { lines } = await image();
   const shown = lines.filter(({ type }) => type === "CONFIG");
   expect(Object.fromEntries(shown.map(({ name, value }) => [name, value]))).toEqual({

@@ -148,8 +148,8 @@ describe("a watch", () => {
 
   test("hides secrets", async () => {
     const stream = await watch("?broker=101");
-    const path = "/brokers/101/configs/listener.name.a.ssl.key.password";
-    const events = await stream.events(await change("PUT", path, { value: "hunter2" }));
+    const offset = gateway.setBrokerConfig(101, "listener.name.a.ssl.key.password", "hunter2");
+    const events = await stream.events(offset);
     expect(events.at(-2)).toMatchObject({ type: "CONFIG", resource_name: "101", value: null });
     expect((await (await watch("?broker=101")).events()).at(-2)).toEqual(events.at(-2));
   });
