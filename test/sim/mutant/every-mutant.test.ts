@@ -22,7 +22,7 @@ test("planted bugs have unique names", () => {
 
 test("every invariant has a planted bug that it must detect", () => {
   const named = new Set(everyMutant.flatMap(({ detectedBy }) => detectedBy ?? []));
-  // The simulated storage and the files in `damage/`, `fencing/` and `parking/` check these rules themselves.
+  // The simulated storage and the files in `damage/`, `fencing/`, `parking/` and `restore/` check these rules themselves.
   const rules = [
     "reads-verified",
     "live-broker-stays",
@@ -38,6 +38,7 @@ test("every invariant has a planted bug that it must detect", () => {
     "parked-replies-are-current",
     "idle-cluster-parks",
     "request-wakes",
+    "newer-metadata-kept",
   ];
   const names = [...everyInvariant().map(({ name }) => name), ...rules];
   expect([...named].sort()).toEqual(names.sort());
