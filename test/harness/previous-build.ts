@@ -4,6 +4,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { assert } from "../../src/base/assert.ts";
+import { DIGEST_VERSION } from "../../src/state/snapshots/state-digest.ts";
 import { STATE_LAYOUT } from "../../src/state/table/rows/layout.ts";
 import { CommandProcess } from "./controller-process.ts";
 import { type ControllersOptions, planControllers } from "./controllers.ts";
@@ -23,12 +24,16 @@ const SOURCES = [
 ];
 const LAYOUT_FILE = "src/state/table/rows/layout.ts";
 const LAYOUT = `STATE_LAYOUT = ${STATE_LAYOUT};`;
+const DIGEST_FILE = "src/state/snapshots/state-digest.ts";
+const DIGEST = `DIGEST_VERSION = ${DIGEST_VERSION};`;
 
 export interface PreviousBuild {
   /** The script of its `quorate` command. */
   readonly program: string;
   /** Whether a change between this build and the current one rebuilds the state. */
   readonly hasOtherLayout: boolean;
+  /** Whether this build and the current one cannot compare their states. */
+  readonly hasOtherDigest: boolean;
 }
 
 /** The first revision whose data every later build reads. */
@@ -82,6 +87,8 @@ export function copyWithOtherLayout(folder: string): PreviousBuild {
     /(?<=["`])topic-name/g,
     "name-of-topic",
   );
+  // The digest covers the keys of that index.
+  replaceIn(join(folder, DIGEST_FILE), DIGEST, `DIGEST_VERSION = ${DIGEST_VERSION + 1000};`);
   return completeBuild(folder);
 }
 
@@ -95,7 +102,8 @@ export function copyWithNewRecord(folder: string): PreviousBuild {
 function completeBuild(folder: string): PreviousBuild {
   symlinkSync(join(ROOT, "node_modules"), join(folder, "node_modules"));
   const hasOtherLayout = !readFileSync(join(folder, LAYOUT_FILE), "utf8").includes(LAYOUT);
-  return { program: join(folder, "cli/main.ts"), hasOtherLayout };
+  const hasOtherDigest = !readFileSync(join(folder, DIGEST_FILE), "utf8").includes(DIGEST);
+  return { program: join(folder, "cli/main.ts"), hasOtherLayout, hasOtherDigest };
 }
 
 function replaceIn(path: string, pattern: string | RegExp, replacement: string): void {

@@ -128,7 +128,8 @@ async function upgradeAndDowngrade(previous: PreviousBuild): Promise<void> {
       const topicCount = () =>
         metric(quorate, "kafka_controller_kafkacontroller_globaltopiccount", id);
       await waitUntil(`${id} has all topics`, WAIT_MS, async () => (await topicCount()) >= length);
-      await expectEqualStates(quorate);
+      const isMixed = hosted.some((other) => other.program !== program);
+      if (!(isMixed && previous.hasOtherDigest)) await expectEqualStates(quorate);
     }
     await expectTakeover(quorate, operation);
   }
