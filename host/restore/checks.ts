@@ -1,7 +1,7 @@
 // The checks of the selected metadata: what new controllers cannot take over, and what would harm the brokers.
 
-import { sourceEndBefore } from "../../src/base/log-gap.ts";
 import { LISTENER_NAME } from "../../src/controller/config/membership.ts";
+import { sourceEndBefore } from "../../src/protocol/log-gap.ts";
 import { decodeRecord } from "../../src/protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../src/protocol/record-batch.ts";
 import { type Endpoint, endpointOn } from "../../src/raft/membership/voter-set.ts";

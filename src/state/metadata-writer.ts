@@ -15,6 +15,7 @@ import {
   unregisterBroker,
   unregisterController,
 } from "./brokers/broker-writer.ts";
+import { UNCLEAN_ELECTION_CONFIG } from "./configs/config-records.ts";
 import { putAccessToken, removeAccessToken } from "./credentials/access-token-writer.ts";
 import {
   putDelegationToken,
@@ -23,7 +24,7 @@ import {
 import { removeExpiredResponses, storeResponse } from "./idempotency/idempotency-writer.ts";
 import { ConfigResource } from "./model/metadata-view.ts";
 import { PartitionWriter } from "./partitions/partition-writer.ts";
-import { isTrue, UNCLEAN_ELECTION_CONFIG } from "./partitions/topic-rules.ts";
+import { isTrue } from "./partitions/topic-rules.ts";
 import { type CountChanges, sumCounts, ZERO_COUNTS } from "./table/cluster-counts.ts";
 import { RowEdits } from "./table/row-edits.ts";
 import { aclOf, recordRow } from "./table/rows/record-row.ts";

@@ -1,6 +1,6 @@
 // What a recovery keeps and loses, record by record as far as the copies show it.
 
-import { sourceEndBefore } from "../../../src/base/log-gap.ts";
+import { sourceEndBefore } from "../../../src/protocol/log-gap.ts";
 import { decodeRecord } from "../../../src/protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../../src/protocol/record-batch.ts";
 import { votersIn } from "../../../src/raft/membership/voter-set.ts";

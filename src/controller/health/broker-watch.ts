@@ -5,10 +5,7 @@
 
 import type { ObserverGuard } from "../../raft/progress/observer-guard.ts";
 import type { Replica } from "../../raft/replica.ts";
-import type { MetadataView } from "../../state/model/metadata-view.ts";
-import type { Leadership } from "../active/leadership.ts";
 import type { FaultName } from "../api/faults.ts";
-import { isLostOffset } from "../reads/lost-position.ts";
 import type { Faults } from "./faults.ts";
 
 type Brokers = readonly { readonly brokerId: number }[];
@@ -52,22 +49,4 @@ export class BrokerWatch {
     const rest = brokers.length > ids.length ? " and others" : "";
     faults.explain(name, `${ids.length === 1 ? "broker" : "brokers"} ${list}${rest}`, nowMs);
   }
-}
-
-/**
- * The brokers that have been refused metadata, or whose heartbeats report a lost offset. A stop check waits only for
- * heartbeats, which can reach a new leader before the first fetch does.
- */
-export function idsOfBrokersAhead(
-  { guard, leadership }: { readonly guard: ObserverGuard; readonly leadership: Leadership },
-  view: MetadataView,
-  nowMs: number,
-): number[] {
-  if (leadership.active === null) return [];
-  const { sessions } = leadership.active.scope;
-  const gaps = view.logGaps();
-  const reporting = view
-    .brokers()
-    .filter((one) => isLostOffset(gaps, sessions.metadataOffset(one)));
-  return [...guard.brokersAhead(nowMs), ...reporting].map(({ brokerId }) => brokerId);
 }

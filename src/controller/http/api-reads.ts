@@ -12,6 +12,7 @@ import { type MemoryBudget, requestMemoryBytes } from "../../limits/memory-budge
 import { MemoryPool } from "../../limits/memory-pool.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
 import { exceedsSize } from "../../state/model/text-size.ts";
+import { idsOfBrokersAhead } from "../active/brokers-ahead.ts";
 import { type ApiFailure, CONSISTENCY, type Consistency, type ResultReply } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
@@ -20,7 +21,6 @@ import { AllowedNames } from "../authorization/allowed-names.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { tokenIdOf } from "../authorization/caller.ts";
 import type { Settings } from "../config/settings.ts";
-import { idsOfBrokersAhead } from "../health/broker-watch.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
 import { LostOffsetError, Past, UnreadableOffsetError } from "../history/past.ts";
 import type { ApachePeers } from "../quorum/apache-peers.ts";

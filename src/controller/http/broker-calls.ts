@@ -7,8 +7,8 @@ import {
   RESTART_ADVICE,
 } from "../../state/brokers/decide-maintenance.ts";
 import { decideChosenLeader, LEADER_CHOICE } from "../../state/partitions/decide-chosen-leader.ts";
+import { idsOfBrokersAhead } from "../active/brokers-ahead.ts";
 import type { ApiFailure } from "../api/api.ts";
-import { idsOfBrokersAhead } from "../health/broker-watch.ts";
 import { alterCluster } from "../reads/read-permissions.ts";
 import { CHANGE_TIMEOUT_MS, changeCall, withReply } from "./gateway-change.ts";
 

@@ -6,7 +6,7 @@
  * again uses its offsets again, so an event id also has the time of its batch.
  */
 
-import type { LogGap } from "../../base/log-gap.ts";
+import { isInGap } from "../../protocol/log-gap.ts";
 import type { LocalMetadata } from "../metadata/local-metadata.ts";
 
 interface ClientPosition {
@@ -43,14 +43,4 @@ export function lostPositionMessage(
   if (timestampMs !== null && ownTimestampMs !== null && timestampMs !== ownTimestampMs)
     return lost("this cluster has another record there, for example because it was created again");
   return null;
-}
-
-/** Whether a restore has skipped an offset, such as a broker epoch. */
-export function isLostOffset(gaps: readonly LogGap[], offset: number): boolean {
-  return gaps.some((gap) => isInGap(gap, offset));
-}
-
-/** The last offset of a gap is that of the restored state. */
-function isInGap({ sourceEndOffset, endOffset }: LogGap, offset: number): boolean {
-  return sourceEndOffset <= offset && offset < endOffset - 1;
 }

@@ -11,6 +11,7 @@ import {
   shortText,
 } from "../../limits/call-input.ts";
 import { AclOperation } from "../../protocol/acl-vocabulary.ts";
+import { isLostOffset } from "../../protocol/log-gap.ts";
 import { heartbeatWait } from "../../state/brokers/heartbeat-wait.ts";
 import { SUPPORTED_FEATURES } from "../../state/features/features.ts";
 import type { MetadataView, TopicState } from "../../state/model/metadata-view.ts";
@@ -24,7 +25,6 @@ import {
   topicOperations,
 } from "../authorization/authorization.ts";
 import { etagOf, topicEtag } from "./etag.ts";
-import { isLostOffset } from "./lost-position.ts";
 import { metadataRead, type ReadContext, topicVisibility } from "./read-entry.ts";
 import { describePartition } from "./read-lists.ts";
 import { describeCluster, filtered } from "./read-permissions.ts";

@@ -8,8 +8,8 @@
  *   present state, so an old snapshot would make it delete the partitions that were assigned later.
  */
 
-import { type LogGap, sourceEndBefore } from "../../base/log-gap.ts";
 import { SeededMap } from "../../base/seeded-keys.ts";
+import { type LogGap, sourceEndBefore } from "../../protocol/log-gap.ts";
 import type { EpochEnd, RaftLog } from "../storage/raft-log.ts";
 import type { ReplicaProgress } from "./leader-progress.ts";
 import type { PendingFetch } from "./parked-fetches.ts";

@@ -6,6 +6,7 @@
 import { Refusal } from "../../base/refusal.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
+import { UNCLEAN_ELECTION_CONFIG } from "../configs/config-records.ts";
 import { effectiveTopicConfig } from "../configs/effective-config.ts";
 import {
   FIRST_PARTITION,
@@ -17,7 +18,7 @@ import {
 import { Elections } from "../partitions/decide-elect-leaders.ts";
 import { isActive } from "../partitions/leader-election.ts";
 import { onlyOfTopic, partitionStep } from "../partitions/partition-steps.ts";
-import { isTrue, TopicRuleCache, UNCLEAN_ELECTION_CONFIG } from "../partitions/topic-rules.ts";
+import { isTrue, TopicRuleCache } from "../partitions/topic-rules.ts";
 
 /** Elections in one step, as in Kafka. */
 const MAX_ELECTIONS = 1000;

@@ -8,7 +8,8 @@ import {
   type ConfigResourceType,
   type MetadataView,
 } from "../model/metadata-view.ts";
-import { UNCLEAN_ELECTION_CONFIG } from "../partitions/topic-rules.ts";
+
+export const UNCLEAN_ELECTION_CONFIG = "unclean.leader.election.enable";
 
 export interface ConfigResourceName {
   readonly resourceType: ConfigResourceType;

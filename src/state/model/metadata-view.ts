@@ -3,9 +3,9 @@
  * every batch whose last offset is at most N.
  */
 
-import type { LogGap } from "../../base/log-gap.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
+import type { LogGap } from "../../protocol/log-gap.ts";
 import type { OperationState, Target } from "./operation-state.ts";
 import type { NameRange } from "./topic-name.ts";
 import type { TopicExemption, TopicPolicy } from "./topic-policy.ts";

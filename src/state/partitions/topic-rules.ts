@@ -1,6 +1,7 @@
 /** The rules for changes of partitions, from the configs of topics and brokers. */
 
 import type { Uuid } from "../../base/uuid.ts";
+import { UNCLEAN_ELECTION_CONFIG } from "../configs/config-records.ts";
 import { effectiveTopicConfig } from "../configs/effective-config.ts";
 import { ELR_FEATURE } from "../features/features.ts";
 import { partitionChangeRecordVersion } from "../features/metadata-version.ts";
@@ -9,8 +10,6 @@ import { electsSurvivors } from "../model/survivors.ts";
 import type { VetoRules } from "./emptied-veto.ts";
 import { isActive, isDirectoryOnline, maintenanceIds } from "./leader-election.ts";
 import type { ChangeRules } from "./partition-change.ts";
-
-export const UNCLEAN_ELECTION_CONFIG = "unclean.leader.election.enable";
 
 interface TopicRules {
   readonly uncleanElection: boolean;

@@ -4,10 +4,10 @@
  */
 
 import { assert } from "../../base/assert.ts";
-import type { LogGap } from "../../base/log-gap.ts";
 import { SeededMap } from "../../base/seeded-keys.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
+import type { LogGap } from "../../protocol/log-gap.ts";
 import {
   type AccessTokenState,
   type AclPosition,

@@ -35,6 +35,6 @@ export const RESTORE_MUTANTS: readonly Mutant[] = [
     name: "log-gap-ignored",
     detectedBy: "newer-metadata-kept",
     description: "a broker with lost records is sent the restored snapshot",
-    patches: [{ file: "src/base/log-gap.ts", find: "gap === undefined ?", replace: "true ?" }],
+    patches: [{ file: "src/protocol/log-gap.ts", find: "gap === undefined ?", replace: "true ?" }],
   },
 ];

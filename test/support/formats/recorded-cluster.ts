@@ -24,7 +24,9 @@ export function recordedBackup(revision: string): Buffer {
 
 /** The statements that create the database of the sole controller, whose id is 1. */
 export function recordedDatabase(revision: string): string[] {
-  return readFileSync(join(FIXTURES, revision, "database.sql"), "utf8").split(";\n").slice(0, -1);
+  return readFileSync(join(FIXTURES, revision, "database.sql"), "utf8")
+    .split(";\n")
+    .slice(0, -1);
 }
 
 /** Runs the build of a git revision, and writes its fixtures. Throws if they exist. */

@@ -4,7 +4,7 @@
  */
 
 import { assert } from "../../../base/assert.ts";
-import type { LogGap } from "../../../base/log-gap.ts";
+import type { LogGap } from "../../../protocol/log-gap.ts";
 import {
   decodeRecord,
   encodeRecord,

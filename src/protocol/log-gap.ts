@@ -22,3 +22,13 @@ export function sourceEndBefore(
   );
   return gap === undefined ? null : { endOffset: gap.sourceEndOffset, epoch: gap.sourceEpoch };
 }
+
+/** Whether a restore has skipped an offset, such as a broker epoch. */
+export function isLostOffset(gaps: readonly LogGap[], offset: number): boolean {
+  return gaps.some((gap) => isInGap(gap, offset));
+}
+
+/** The last offset of a gap is that of the restored state. */
+export function isInGap({ sourceEndOffset, endOffset }: LogGap, offset: number): boolean {
+  return sourceEndOffset <= offset && offset < endOffset - 1;
+}
