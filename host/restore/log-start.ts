@@ -7,22 +7,29 @@ import {
   renumberedId,
   type SourceSnapshot,
 } from "../../src/controller/restore/renumbering.ts";
-import { MAX_SOURCE_EPOCH, takeoverEpoch } from "../../src/controller/restore/takeover.ts";
+import {
+  epochByClock,
+  MAX_SOURCE_EPOCH,
+  takeoverEpoch,
+} from "../../src/controller/restore/takeover.ts";
 import { showProgress } from "../output/progress.ts";
 import type { FirstSnapshot } from "./first-snapshot.ts";
 import type { Source } from "./source.ts";
 import { checkpointBatches, writeParts } from "./sources/batch-file.ts";
 
-/** The first epoch, which is also above `replacedEpochs`. Throws if it would leave no room for elections. */
+/** The first epoch, which is also above `replacedEpochs`. Throws for a clock before 2026, and if no room for elections would be left. */
 export function firstEpoch(source: Source, replacedEpochs: readonly number[] = []): number {
   const nowMs = Date.now();
+  const clock = `the clock of this machine, which shows ${new Date(nowMs).toISOString()}`;
+  if (source.isRenumbered && epochByClock(nowMs) === 0)
+    throw new Error(`The new epochs follow from ${clock}. Correct it, and repeat the command.`);
   const highestEpoch = Math.max(source.highestEpoch, ...replacedEpochs);
   const epoch = source.isRenumbered
     ? renumberedEpoch(opened(source.snapshot), highestEpoch, nowMs)
     : takeoverEpoch(highestEpoch, nowMs);
   if (epoch <= MAX_SOURCE_EPOCH) return epoch;
   throw new Error(
-    `Unsupported first epoch ${epoch}. Allowed: at most ${MAX_SOURCE_EPOCH}. It follows from the epochs of the sources and from the clock of this machine, which shows ${new Date(nowMs).toISOString()}.`,
+    `Unsupported first epoch ${epoch}. Allowed: at most ${MAX_SOURCE_EPOCH}. It follows from the epochs of the sources and from ${clock}.`,
   );
 }
 

@@ -30,6 +30,11 @@ export function describeSource(
   for (const note of [...configNotes(view), ...operationNotes(view)]) notes.add(note);
   for (const { sentence } of invalidConfigs(replayed)) notes.add(sentence);
   if (id.endOffset > selected.end.endOffset) notes.add("An open metadata transaction is aborted.");
+  if (selected.kind === "backup") {
+    notes.add(
+      "All configs return to their values in the backup. If a retention was raised since, brokers delete the older messages: set it again before they start.",
+    );
+  }
   if (view.delegationTokenCount() > 0) {
     notes.add("Delegation tokens need the delegation.token.secret.key of the former controllers.");
   }

@@ -10,7 +10,7 @@ import type { ControllerFile } from "../controller/controller-file.ts";
 import { explain } from "../output/explain.ts";
 import { isHostRunning } from "../storage/data/data-lock.ts";
 import { formerControllers } from "./checks.ts";
-import { lostExtensions } from "./losses/lost-extensions.ts";
+import { keepGapsAndNameLosses } from "./losses/lost-extensions.ts";
 import { lostRecords } from "./losses/lost-records.ts";
 import { requireLostMajority, workingQuorum } from "./quorum-probe.ts";
 import { type Recovery, readCopies, type Source, selectSource, unlessDamaged } from "./source.ts";
@@ -79,10 +79,9 @@ export async function readRemains(remains: Remains, workspace: Workspace): Promi
         (voter) => endpointOn(listenerName, voter) ?? voter.endpoints.slice(0, 1),
       );
       await requireLostMajority(voters, file, selected.clusterId);
-      const losses = [
-        lostRecords(selected, replayed, copies),
-        lostExtensions(selected, replayed.view, copies, workspace),
-      ];
+      // First, because the comparison of the records needs the gaps.
+      const extensions = keepGapsAndNameLosses({ used: selected, replayed }, copies, workspace);
+      const losses = [lostRecords(selected, replayed, copies), extensions];
       return {
         lines: losses.flatMap(({ lines }) => lines),
         risks: losses.flatMap(({ risks }) => risks),

@@ -224,13 +224,15 @@ function highestEpochOf(
 }
 
 function needsRenumbering(
-  { kind }: MetadataCopy,
+  { kind, isOfFollower }: MetadataCopy,
   risks: readonly Risk[],
   { recovery, isExport }: SelectionOptions,
 ): boolean {
   // Apache's controllers would send the new snapshot to brokers that are ahead, which would then delete their newer topics.
   if (isExport) return false;
-  if (recovery !== undefined || kind === "backup") return true;
+  // An old copy of a data folder has a majority of the voters, and so looks verified.
+  const isMigration = recovery === undefined && (kind === "kafka" || isOfFollower === true);
+  if (!isMigration) return true;
   return risks.some(({ name }) => name === "unverified" || name === "brokers-ahead");
 }
 

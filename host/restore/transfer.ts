@@ -160,6 +160,7 @@ function describeTarget(source: Source, { description, controllers }: Target): s
   if (source.isRenumbered) {
     lines.push(
       "Note: All partitions continue with that epoch too, and offsets and producer ids skip those that may have been used. Make a new backup afterwards.",
+      `Note: That epoch follows from the clock of this machine. Check that it is ${new Date().toISOString()}.`,
     );
   }
   if (!controllers.every((one) => former.includes(addressOf(one)))) {

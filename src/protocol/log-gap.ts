@@ -1,5 +1,7 @@
 /** The offsets that a restore or a recovery has skipped, because the lost quorum may have used them. */
 
+import type { MetadataRecord } from "./metadata-record.ts";
+
 export interface LogGap {
   /** End (exclusive) of the records that the restore has kept. */
   readonly sourceEndOffset: number;
@@ -7,6 +9,11 @@ export interface LogGap {
   readonly sourceEpoch: number;
   /** The offset at which the log continues. */
   readonly endOffset: number;
+}
+
+export function gapRecord({ sourceEndOffset, sourceEpoch, endOffset }: LogGap): MetadataRecord {
+  const offsets = { sourceEndOffset: BigInt(sourceEndOffset), endOffset: BigInt(endOffset) };
+  return { type: "logGap", version: 0, data: { ...offsets, sourceEpoch } };
 }
 
 /**

@@ -4,8 +4,10 @@
 import { NewerFormatError } from "../../../src/base/malformed-error.ts";
 import { complete } from "../../../src/base/steps.ts";
 import { isExtensionRecord } from "../../../src/protocol/extension-record.ts";
+import { gapRecord } from "../../../src/protocol/log-gap.ts";
 import { decodeRecord } from "../../../src/protocol/metadata-record.ts";
 import { readRecords } from "../../../src/protocol/record-batch.ts";
+import { applyBatch } from "../../../src/state/metadata-writer.ts";
 import type { MetadataView } from "../../../src/state/model/metadata-view.ts";
 import { readingPolicies } from "../../../src/state/policies/policy-set.ts";
 import { listed } from "../../output/table.ts";
@@ -44,10 +46,12 @@ export function withExtensions(
   return firstComplete(isRecovery && whole ? [...continued, whole()] : continued, workspace);
 }
 
-/** The lines for the plan, and a risk if another copy has topic policies that the `view` of `used` lacks. */
-export function lostExtensions(
-  used: MetadataCopy,
-  view: MetadataView,
+/**
+ * For a copy without extension records: adds the gaps of an earlier copy to the replayed state. Unlike a token or a policy, a gap
+ * cannot have been removed since. Returns the lines for the plan, and a risk if that copy has topic policies that are lost.
+ */
+export function keepGapsAndNameLosses(
+  { used, replayed: { store, view } }: Replayed,
   copies: readonly MetadataCopy[],
   workspace: Workspace,
 ): { readonly lines: string[]; readonly risks: Risk[] } {
@@ -58,6 +62,10 @@ export function lostExtensions(
     `Lost: any access token or topic policy that was set ${range}. The snapshot of a broker omits them, and no other source reaches its log.`,
   ];
   if (earlier === null) return { lines, risks: [] };
+  applyBatch(store, {
+    lastOffset: view.offset,
+    records: earlier.replayed.view.logGaps().map(gapRecord),
+  });
   const { path } = earlier.used;
   const principals = [...earlier.replayed.view.accessTokens()]
     .filter(({ tokenId }) => view.accessToken(tokenId) === null)

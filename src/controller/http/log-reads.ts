@@ -186,9 +186,11 @@ export class LogReads {
 
   /** Refuses a position that is not one of this log, and reports a broker with such a position as ahead. */
   #positionRefusal(request: LogRead, caller: Caller, nowMs: number): ApiFailure | null {
-    const { metadata, guard } = this.#parts;
+    const { metadata, guard, following } = this.#parts;
     const { fromOffset: endOffset, timestampMs = null, resumption } = request;
-    const { confirmedEndOffset, brokerId = null } = resumption ?? {};
+    const brokerId = resumption?.brokerId ?? null;
+    // `quorate follow` has no read barrier, so its log can merely be behind the client.
+    const confirmedEndOffset = following === null ? resumption?.confirmedEndOffset : undefined;
     const ownTimestampMs = timestampMs === null ? null : this.#timestampMsAt(endOffset - 1);
     const message = lostPositionMessage(
       metadata,

@@ -236,9 +236,9 @@ export class ApplyingLog implements RaftLog {
   onCommit(highWatermark: number): void {
     this.#log.onCommit(highWatermark);
     if (this.#appliedEndOffset < this.#log.startOffset) return;
-    const endOffset = Math.min(highWatermark, this.readableEndOffset);
-    this.counter.onCommit(endOffset);
-    this.#store.onCommit?.(endOffset);
+    this.counter.onCommit(Math.min(highWatermark, this.readableEndOffset));
+    // A rebuild precedes the first high watermark. Without the stored one, its rows would pile up to one write that can fill the database.
+    this.#store.onCommit?.(Math.min(this.committedEndOffset, this.readableEndOffset));
   }
 
   flush(): void {

@@ -1,12 +1,13 @@
 /**
  * Renumbers the snapshot of a restore or a recovery. The lost quorum has handed out numbers that the snapshot does not know, and
  * others have stored them: leader epochs are in the logs of partitions and in committed offsets, producer ids in messages, and
- * offsets in broker epochs, topic ids, ETags and the positions of watchers.
+ * offsets in broker epochs, topic ids and the positions of watchers.
  *
  * All new numbers follow from one epoch, and that follows from the clock, because nothing else distinguishes two restores of
  * one backup. The new log starts beyond the log of every broker, so running brokers load the snapshot too.
  */
 
+import { gapRecord } from "../../protocol/log-gap.ts";
 import { decodeRecord, encodeRecord } from "../../protocol/metadata-record.ts";
 import {
   type Batch,
@@ -97,12 +98,12 @@ function addedRecords(sourceEnd: EpochEnd, epoch: number): BatchRecord[] {
   const nextProducerId = BigInt(epoch) * PRODUCER_IDS_PER_EPOCH;
   const producerIds = { brokerId: -1, brokerEpoch: -1n, nextProducerId };
   const gap = {
-    sourceEndOffset: BigInt(sourceEnd.endOffset),
+    sourceEndOffset: sourceEnd.endOffset,
     sourceEpoch: sourceEnd.epoch,
-    endOffset: BigInt(renumberedId(epoch).endOffset),
+    endOffset: renumberedId(epoch).endOffset,
   };
   return [
     encodeRecord({ type: "producerIds", version: 0, data: producerIds }),
-    encodeRecord({ type: "logGap", version: 0, data: gap }),
+    encodeRecord(gapRecord(gap)),
   ].map((value) => ({ key: null, value }));
 }

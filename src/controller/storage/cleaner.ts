@@ -209,9 +209,10 @@ export class Cleaner {
     const { metadata, scheduler, state } = this.#parts;
     const { log } = metadata;
     const size = this.#historySize;
-    const endOffset = log.isRebuilding
-      ? Math.min(log.committedEndOffset, log.readableEndOffset)
-      : metadata.committedEndOffset;
+    const endOffset =
+      metadata.committedEndOffset < 0 || log.isRebuilding
+        ? Math.min(log.committedEndOffset, log.readableEndOffset)
+        : metadata.committedEndOffset;
     size.measure(endOffset);
     if (!(size.isShortOfRoom || log.isRebuilding) || scheduler.isInterrupted("read")) return;
     const storedEndOffset = Math.min(state.replayFrom ?? endOffset, endOffset);

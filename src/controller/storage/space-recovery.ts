@@ -6,16 +6,23 @@
 import { type DatabaseSpace, spaceOf } from "../../base/sql.ts";
 import type { Steps } from "../../base/steps.ts";
 import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
+import type { SnapshotStore } from "../../raft/storage/snapshot-store.ts";
 import { Snapshots } from "../../raft/storage/snapshots.ts";
 import type { RowKey } from "../../state/table/rows/row-key.ts";
+import type { VersionedStore } from "../../state/table/versioned-store.ts";
 import type { FormatDocument } from "../api/format-document.ts";
 import type { ControllerConfig } from "../config/controller-config.ts";
-import type { NodeStores } from "../node-stores.ts";
 import type { EventLog } from "../reporting/event-log.ts";
 import { exceedsRetention, LOG_BYTES_PER_STEP } from "./cleaner.ts";
+import type { StorageParts } from "./storage-parts.ts";
 
 /** Deleting gigabytes takes minutes, so the controller opens with this much room, and its cleaner deletes the rest. */
 const MAX_WANTED_BYTES = 2 ** 28;
+
+interface Stores extends Pick<StorageParts, "log" | "reserve" | "space"> {
+  readonly snapshots: SnapshotStore;
+  readonly state: VersionedStore;
+}
 
 interface SpaceRecoveryOptions {
   readonly config: ControllerConfig;
@@ -34,14 +41,14 @@ function wantedBytes({ usedBytes }: DatabaseSpace): number {
 
 export class SpaceRecovery {
   readonly document: FormatDocument;
-  readonly #stores: NodeStores;
+  readonly #stores: Stores;
   readonly #snapshots: Snapshots;
   readonly #options: SpaceRecoveryOptions;
   readonly #before: DatabaseSpace;
   #steps: Steps<void> | null = null;
 
   /** The stores must be newly opened, and are not to be used afterwards. */
-  constructor(stores: NodeStores, document: FormatDocument, options: SpaceRecoveryOptions) {
+  constructor(stores: Stores, document: FormatDocument, options: SpaceRecoveryOptions) {
     this.document = document;
     this.#stores = stores;
     this.#snapshots = new Snapshots(stores.snapshots);

@@ -163,9 +163,16 @@ export class PolicyCheck implements PolicyGuard {
     const layers = yield* this.#configs.findingLayers(before);
     const transitions = layers.map((old) => [old, { ...old, topic }] as const);
     const topicId = this.#view.topicByName(name)?.topicId ?? "";
-    return yield* this.#judging(yield* this.#applying(name), (policy) =>
-      this.#comparing(policy, name, transitions, this.#protects(policy, topicId)),
-    );
+    const check = this;
+    return yield* this.#judging(yield* this.#applying(name), function* (policy) {
+      const isProtected = check.#protects(policy, topicId);
+      const found = yield* check.#comparing(policy, name, transitions, isProtected);
+      if (found !== null || !isProtected) return found;
+      if (!(yield* check.#configs.doubtingDefaults())) return null;
+      const dropped = { broker: NO_CONFIGS, cluster: NO_CONFIGS };
+      const problem = discardProblem({ ...dropped, topic: before }, { ...dropped, topic });
+      return problem === null ? null : { topic: name, problem, rule: "protection" };
+    });
   }
 
   /** Finds the first topic of each policy that a change of the defaults of one broker, or of all, affects. */

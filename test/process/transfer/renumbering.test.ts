@@ -1,9 +1,16 @@
 /** The numbers that a cluster hands out after one or several restores. */
 
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import { saveBackup } from "../../../cli/restore/backup.ts";
+import { writeKafkaLog } from "../../../host/restore/replica-storage.ts";
+import { readBackupFile } from "../../../host/restore/sources/backup-file.ts";
 import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
+import { isExtensionRecord } from "../../../src/protocol/extension-record.ts";
+import { decodeRecord } from "../../../src/protocol/metadata-record.ts";
+import { encodeBatch, readBatch, readRecords } from "../../../src/protocol/record-batch.ts";
+import { NO_ELECTION } from "../../../src/raft/storage/election-store.ts";
 import type { EpochEnd } from "../../../src/raft/storage/raft-log.ts";
 import { testFolder } from "../../support/command.ts";
 import { liveClient } from "../../unit/client/live-client.ts";
@@ -85,13 +92,14 @@ test("numbers still grow when the clock is behind that of the previous restore",
   expectAscending(stored);
 });
 
-test("a restore works until 2089, and a later clock is refused before any change", async () => {
+test("a restore works until 2089, and a later clock or one before 2026 is refused", async () => {
   const file = await backUp(await withTopic());
   const late = await restore(file, "2089-01-01");
   const numbers = await restartBroker(late);
   expect(Object.values(numbers).filter(Number.isSafeInteger)).toHaveLength(6);
   expect((await late.ask("POST", "/topics", { topic_name: "new" })).status).toBe(201);
   await backUp(late);
+  await expect(restore(file, "2025-03-01")).rejects.toThrow("which shows 2025-03-01");
   await expect(restore(file, "2090-01-01")).rejects.toThrow(
     "the clock of this machine, which shows 2090-01-01",
   );
@@ -120,4 +128,47 @@ test("a broker with lost records gets no snapshot, also after a backup and anoth
   };
   const ends = [kept, logEndOf(source), logEndOf(abandoned), lagging, logEndOf(continued)];
   expect(ends.map(getsSnapshot)).toEqual([true, false, false, true, true]);
+});
+
+test("no number is used again when a copy of a data folder is restored twice", async () => {
+  const data = testFolder();
+  vi.setSystemTime("2027-01-01");
+  await execute(await backUp(await withTopic()), { data });
+  const stored = [];
+  for (const time of ["2027-03-01", "2027-04-01"])
+    stored.push(await restartBroker(await restore(data, time)));
+  expectAscending(stored);
+});
+
+/** The directory of a broker that has written its own snapshot of a backup's state, and has cleaned its log. */
+function brokerDirectoryOf(backup: string): string {
+  const { clusterId, snapshot, end } = readBackupFile(backup);
+  let baseOffset = 0;
+  const batches = Array.from(snapshot!.batches(), (batch) => {
+    const records = readRecords(batch).filter(
+      ({ value }) => batch.control || !isExtensionRecord(decodeRecord(value)),
+    );
+    const bytes = encodeBatch({ ...batch, baseOffset, records });
+    baseOffset += records.length;
+    return readBatch(bytes)!;
+  });
+  const directory = testFolder();
+  const snapshots = [{ id: end, batches: () => batches }];
+  writeKafkaLog(directory, { start: end, snapshots, batches: [], election: NO_ELECTION });
+  writeFileSync(join(directory, "meta.properties"), `cluster.id=${clusterId}\nnode.id=101\n`);
+  return directory;
+}
+
+test("a lost position stays lost after a recovery from the snapshot of a broker, which omits the gap", async () => {
+  const source = await withTopic();
+  const file = await backUp(source);
+  const { brokerEpoch: lostOffset } = await restartBroker(source);
+  const restored = await restore(file, "2027-01-01");
+  const withGap = await backUp(restored);
+  await restartBroker(restored);
+  const recovered = new LiveGateway();
+  const { client } = liveClient(recovered);
+  const sources = [brokerDirectoryOf(await backUp(restored)), withGap];
+  await execute(sources, { client, recovery: { clientOf: () => client } });
+  expect((await recovered.get(`/topics?at_offset=${lostOffset}`)).body.error_code).toBe(41001);
 });

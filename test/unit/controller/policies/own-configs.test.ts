@@ -54,6 +54,15 @@ test.each([
   expect(configsOf(cluster, "t")).toEqual({ ...written, "retention.bytes": "-1" });
 });
 
+test("a default that brokers may have dropped cannot be set on a protected topic by hand either", async () => {
+  const cluster = await withDefaults();
+  cluster.alter([null, { "log.retention.ms": "5000", "num.replica.fetchers": "4" }]);
+  cluster.add("t");
+  await cluster.client.topics.protect("t");
+  cluster.alter(["t", { "retention.ms": "5000" }]);
+  expect(configsOf(cluster, "t")).toEqual({ "retention.bytes": "-1" });
+});
+
 test("defaults that would make the configs of a topic invalid are not written", async () => {
   const cluster = await withDefaults({ "remote.log.storage.system.enable": "true" });
   const configs = { "remote.storage.enable": "true", "local.retention.ms": "9000" };

@@ -59,8 +59,7 @@ function fill(sql: Sql): void {
 const partitionsOf = (cluster: LargeCluster) => [...cluster.view().partitionsOfBroker(1)];
 
 test("a rolling restart and a rebuild do not fill a small database, even without a limit on the history", () => {
-  // During a start wait nothing is committed, and the buffer would collect more rows than this database holds.
-  const cluster = largeCluster({ "quorate.history.records": "-1", "quorate.start.wait.ms": "0" });
+  const cluster = largeCluster({ "quorate.history.records": "-1" });
   cluster.sql.exec("PRAGMA max_page_count = 1000");
   restartBrokers(cluster, 20);
   const before = partitionsOf(cluster);
