@@ -15,7 +15,7 @@ import { RowKeys } from "../../src/state/table/rows/row-key.ts";
 import { isHost } from "../../workers/gateway/quorum/create-cluster.ts";
 import { listed } from "../output/table.ts";
 import { compareWithBrokers, type FollowerCopy } from "./broker-offsets.ts";
-import { lostMessages } from "./losses/lost-messages.ts";
+import { lostMessages } from "./lost-messages.ts";
 import { isListening } from "./quorum-probe.ts";
 import type { ReplayedCopy } from "./replay.ts";
 import { RISK_NAMES, type RiskName } from "./risk-names.ts";

@@ -20,7 +20,7 @@ import {
   requireValidTopics,
 } from "./checks.ts";
 import { type FirstSnapshot, skippedProducerIds, writeFirstSnapshot } from "./first-snapshot.ts";
-import { withExtensions } from "./losses/lost-extensions.ts";
+import { withExtensions } from "./lost-extensions.ts";
 import { describeSource } from "./plan-lines.ts";
 import { type ReplayedCopy, replay } from "./replay.ts";
 import { readBackupFile } from "./sources/backup-file.ts";

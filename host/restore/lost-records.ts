@@ -1,13 +1,13 @@
 // What a recovery keeps and loses, record by record as far as the copies show it.
 
-import { sourceEndBefore } from "../../../src/protocol/log-gap.ts";
-import { decodeRecord } from "../../../src/protocol/metadata-record.ts";
-import { type Batch, readRecords } from "../../../src/protocol/record-batch.ts";
-import { votersIn } from "../../../src/raft/membership/voter-set.ts";
-import { listed } from "../../output/table.ts";
-import { coverageOf, type Risk } from "../checks.ts";
-import type { ReplayedCopy } from "../replay.ts";
-import type { MetadataCopy } from "../sources/metadata-copy.ts";
+import { sourceEndBefore } from "../../src/protocol/log-gap.ts";
+import { decodeRecord } from "../../src/protocol/metadata-record.ts";
+import { type Batch, readRecords } from "../../src/protocol/record-batch.ts";
+import { votersIn } from "../../src/raft/membership/voter-set.ts";
+import { listed } from "../output/table.ts";
+import { coverageOf, type Risk } from "./checks.ts";
+import type { ReplayedCopy } from "./replay.ts";
+import type { MetadataCopy } from "./sources/metadata-copy.ts";
 
 /** A copy beside the selected one. */
 interface Comparison {

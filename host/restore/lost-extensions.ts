@@ -1,20 +1,20 @@
 // The snapshots that Kafka writes omit Quorate's extension records, such as access tokens and topic policies. Gets them from
 // another copy if the logs connect, and otherwise names what is lost.
 
-import { NewerFormatError } from "../../../src/base/malformed-error.ts";
-import { complete } from "../../../src/base/steps.ts";
-import { isExtensionRecord } from "../../../src/protocol/extension-record.ts";
-import { gapRecord } from "../../../src/protocol/log-gap.ts";
-import { decodeRecord } from "../../../src/protocol/metadata-record.ts";
-import { readRecords } from "../../../src/protocol/record-batch.ts";
-import { applyBatch } from "../../../src/state/metadata-writer.ts";
-import type { MetadataView } from "../../../src/state/model/metadata-view.ts";
-import { readingPolicies } from "../../../src/state/policies/policy-set.ts";
-import { listed } from "../../output/table.ts";
-import type { Risk } from "../checks.ts";
-import { type ReplayedCopy, replay } from "../replay.ts";
-import { compareEnds, type MetadataCopy } from "../sources/metadata-copy.ts";
-import type { Workspace } from "../sources/workspace.ts";
+import { NewerFormatError } from "../../src/base/malformed-error.ts";
+import { complete } from "../../src/base/steps.ts";
+import { isExtensionRecord } from "../../src/protocol/extension-record.ts";
+import { gapRecord } from "../../src/protocol/log-gap.ts";
+import { decodeRecord } from "../../src/protocol/metadata-record.ts";
+import { readRecords } from "../../src/protocol/record-batch.ts";
+import { applyBatch } from "../../src/state/metadata-writer.ts";
+import type { MetadataView } from "../../src/state/model/metadata-view.ts";
+import { readingPolicies } from "../../src/state/policies/policy-set.ts";
+import { listed } from "../output/table.ts";
+import type { Risk } from "./checks.ts";
+import { type ReplayedCopy, replay } from "./replay.ts";
+import { compareEnds, type MetadataCopy } from "./sources/metadata-copy.ts";
+import type { Workspace } from "./sources/workspace.ts";
 
 interface Replayed {
   readonly used: MetadataCopy;
