@@ -125,7 +125,7 @@ const VALUES: Readonly<Record<string, unknown>> = {
 /** A config for each kind of resource, by a part of the path. */
 const CONFIG_NAMES = {
   topics: "retention.ms",
-  broker: "log.cleaner.backoff.ms",
+  broker: "log.segment.delete.delay.ms",
   groups: "consumer.session.timeout.ms",
   "client-metrics": "interval.ms",
 };

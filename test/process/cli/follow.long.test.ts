@@ -72,6 +72,20 @@ test("a follower checks whether a broker can stop until its copy is old, and ref
   });
 });
 
+test("a feed that resumes beyond the log of a follower is not told that its history is lost", async () => {
+  const { controllers, bootstrap } = await startCluster();
+  const follower = await startFollower(bootstrap);
+  const path = `/kafka/v3/clusters/${await follower.client.cluster.id()}/log/feed`;
+  const statusAt = async (url: string): Promise<number> => {
+    const response = await fetch(url + path, { headers: { "Last-Event-ID": "100000" } });
+    await response.body?.cancel();
+    return response.status;
+  };
+  expect([await statusAt(controllers[0].baseUrl), await statusAt(follower.baseUrl)]).toEqual([
+    410, 200,
+  ]);
+});
+
 test("a follower replaces a damaged database", async () => {
   const { controllers, bootstrap } = await startCluster();
   const follower = await startFollower(bootstrap);

@@ -68,7 +68,7 @@ async function checkBody(response: Response, at: string, mediaType: string): Pro
         (text) => /^id: /m.test(text) && text.endsWith("\n\n"),
       );
       // The feed begins with the first record. The watch has an id only at the end of its image.
-      expect(events).toMatch(/^id: 0\n|^id: \d.*\ndata: \{"type":"COMMIT"/m);
+      expect(events).toMatch(/^id: 0-\d+\n|^id: \d.*\ndata: \{"type":"COMMIT"/m);
       for (const [data] of events.matchAll(/(?<=^data: ).*/gm))
         check(at, mediaType, JSON.parse(data), "x-item-schema");
       return;
