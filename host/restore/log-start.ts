@@ -1,6 +1,7 @@
 // The epoch and the snapshot with which the log of new Quorate controllers starts.
 
 import { statSync } from "node:fs";
+import { setTimeout as wait } from "node:timers/promises";
 import {
   renumberedBatches,
   renumberedEpoch,
@@ -10,6 +11,7 @@ import {
 import {
   epochByClock,
   MAX_SOURCE_EPOCH,
+  MS_PER_EPOCH,
   takeoverEpoch,
 } from "../../src/controller/restore/takeover.ts";
 import { showProgress } from "../output/progress.ts";
@@ -31,6 +33,11 @@ export function firstEpoch(source: Source, replacedEpochs: readonly number[] = [
   throw new Error(
     `Unsupported first epoch ${epoch}. Allowed: at most ${MAX_SOURCE_EPOCH}. It follows from the epochs of the sources and from ${clock}.`,
   );
+}
+
+/** Waits for at most a second, so that a script cannot restore twice with the same epoch. */
+export function waitForNextEpoch(): Promise<void> {
+  return wait(MS_PER_EPOCH - (Date.now() % MS_PER_EPOCH));
 }
 
 /** The snapshot that precedes the first epoch. A renumbered one is written beside that of the source. */

@@ -12,7 +12,7 @@ import { completeController, controllerTarget } from "./controller-target.ts";
 import { directoriesTarget } from "./directories-target.ts";
 import { completeFolder, type FolderOptions, folderTarget } from "./folder-target.ts";
 import { gatewayTarget } from "./gateway-target.ts";
-import { firstEpoch } from "./log-start.ts";
+import { firstEpoch, waitForNextEpoch } from "./log-start.ts";
 import { directoryOf, type OutputOptions, outputTarget } from "./output-target.ts";
 import { type RecoveryOptions, readRemains } from "./recovery.ts";
 import { writeKafkaLog } from "./replica-storage.ts";
@@ -106,6 +106,7 @@ export async function transfer(
       );
     }
     const result = execute ? await target.write() : null;
+    if (execute && source.isRenumbered) await waitForNextEpoch();
     print(result?.message ?? "This was a dry run. Repeat the command with --execute.");
     return result?.accessToken ?? null;
   } finally {

@@ -15,7 +15,7 @@ export const MAX_SOURCE_EPOCH = 2_000_000_000;
 /** An import or an export skips at least this many epochs. */
 export const EPOCH_MARGIN = 1000;
 const CLOCK_START_MS = 1_767_225_600_000;
-const MS_PER_EPOCH = 1000;
+export const MS_PER_EPOCH = 1000;
 
 /**
  * A broker that truncates its log does not read voter records at the offsets that it has truncated. This many records precede
