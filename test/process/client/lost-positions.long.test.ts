@@ -84,7 +84,7 @@ test("after a restore, ETags, cached responses and pages of lists follow the con
   async function change(value: string): Promise<void> {
     await create("c");
     await client.topicConfigs.set("a", "retention.ms", value);
-    await client.brokerConfigs.set(101, "listener.name.a.ssl.key.password", value);
+    await client.brokerConfigs.set(101, "plugin.password", value);
   }
   await change("1");
   for (const value of ["2", "3"]) {

@@ -80,6 +80,11 @@ export function withLists(example: Example): unknown {
   if (example.operationId === "createTopic") {
     return { ...(example.body as object), configs: [{ name: "retention.ms", value: "1" }] };
   }
+  if (example.operationId === "electLeaders") {
+    const sizes = [{ broker_id: 101, size_bytes: 1 }];
+    const partitions = [{ topic_name: "orders", partition_id: 0, log_sizes: sizes }];
+    return { election_type: "UNCLEAN", leader_id: 101, partitions };
+  }
   if (example.operationId === "setPolicy") {
     return { ...(example.body as object), partitions: { max: 100 } };
   }
