@@ -2,6 +2,8 @@
 
 import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
+import { once } from "../../src/base/once.ts";
+import { highestEpochIn } from "../../src/controller/restore/renumbering.ts";
 import type { MetadataRecord } from "../../src/protocol/metadata-record.ts";
 import type { EpochEnd } from "../../src/raft/storage/raft-log.ts";
 import { applyBatch } from "../../src/state/metadata-writer.ts";
@@ -9,7 +11,7 @@ import type { MetadataView } from "../../src/state/model/metadata-view.ts";
 import { snapshotBatches } from "../../src/state/snapshots/snapshot-batches.ts";
 import { showProgress } from "../output/progress.ts";
 import type { ReplayedCopy } from "./replay.ts";
-import { fileParts, writeParts } from "./sources/batch-file.ts";
+import { checkpointBatches, fileParts, writeParts } from "./sources/batch-file.ts";
 
 /** A checkpoint file. */
 export interface FirstSnapshot {
@@ -20,6 +22,8 @@ export interface FirstSnapshot {
   readonly timestampMs: number;
   /** Of the file before it is renumbered, in hexadecimal. It identifies the restore. */
   readonly sha256: string;
+  /** `highestEpochIn` of the same file. The plan and the target both need it, and only the first call reads. */
+  highestEpoch(): number;
 }
 
 /** Brokers may have handed out producer ids that the source does not know. Two producers with one id would lose messages. */
@@ -36,7 +40,15 @@ export function writeFirstSnapshot(
   writeParts(path, encode(replayed));
   const hash = createHash("sha256");
   for (const { bytes } of fileParts(path)) hash.update(bytes);
-  return { id, timestampMs, path, sizeBytes: statSync(path).size, sha256: hash.digest("hex") };
+  const highestEpoch = once(() => highestEpochIn({ id, batches: () => checkpointBatches(path) }));
+  return {
+    id,
+    timestampMs,
+    highestEpoch,
+    path,
+    sizeBytes: statSync(path).size,
+    sha256: hash.digest("hex"),
+  };
 }
 
 function* encode({ store, id, timestampMs, quorumRecords, epochAt }: ReplayedCopy) {

@@ -26,8 +26,13 @@ export function firstEpoch(source: Source, replacedEpochs: readonly number[] = [
   if (source.isRenumbered && epochByClock(nowMs) === 0)
     throw new Error(`The new epochs follow from ${clock}. Correct it, and repeat the command.`);
   const highestEpoch = Math.max(source.highestEpoch, ...replacedEpochs);
+  const { snapshot } = source;
   const epoch = source.isRenumbered
-    ? renumberedEpoch(opened(source.snapshot), highestEpoch, nowMs)
+    ? renumberedEpoch(
+        { timestampMs: snapshot.timestampMs, highestEpoch: snapshot.highestEpoch() },
+        highestEpoch,
+        nowMs,
+      )
     : takeoverEpoch(highestEpoch, nowMs);
   if (epoch <= MAX_SOURCE_EPOCH) return epoch;
   throw new Error(

@@ -32,7 +32,7 @@ export function withExtensions(
   isRecovery: boolean,
 ): Replayed | null {
   const { batchesAfter, whole } = selected;
-  if (batchesAfter === undefined || !omitsExtensions(selected)) return null;
+  if (batchesAfter === undefined) return null;
   const continued = earlierCopies(selected, copies).map((base) => ({
     ...selected,
     kind: base.kind,
@@ -42,6 +42,8 @@ export function withExtensions(
       yield* batchesAfter(base.end);
     },
   }));
+  if (!isRecovery && continued.length === 0) return null;
+  if (!omitsExtensions(selected)) return null;
   // The log of an import comes from Apache's controllers, so a longer replay would only prolong the outage.
   return firstComplete(isRecovery && whole ? [...continued, whole()] : continued, workspace);
 }

@@ -79,10 +79,11 @@ export class Past {
 
   /** Throws an UnreadableOffsetError unless the state can be read at `offset`. */
   requireState(offset: number): void {
-    this.requireNotLost(offset);
     const found = viewAtOffset(this.#metadata, { kind: "at-offset", offset, anywhere: false });
     if (found instanceof ApiRefusal && "message" in found.reply) {
-      throw new UnreadableOffsetError(found.reply.message);
+      const { reply } = found;
+      if (reply.kind === "offset-refused" && reply.isLost) throw new LostOffsetError(reply.message);
+      throw new UnreadableOffsetError(reply.message);
     }
   }
 

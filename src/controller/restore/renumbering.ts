@@ -38,17 +38,18 @@ const MARGIN = 100;
  * The caller refuses a result above `MAX_SOURCE_EPOCH`.
  */
 export function renumberedEpoch(
-  source: SourceSnapshot,
+  source: { readonly timestampMs: number; readonly highestEpoch: number },
   highestSeenEpoch: number,
   nowMs: number,
 ): number {
   const byClock = epochByClock(nowMs);
   // The result must also grow with the time if the epochs of the snapshot are ahead of the clock.
   const age = Math.max(byClock - epochByClock(source.timestampMs), 0);
-  return Math.max(byClock, highestEpochIn(source) + age + MARGIN, highestSeenEpoch + MARGIN);
+  return Math.max(byClock, source.highestEpoch + age + MARGIN, highestSeenEpoch + MARGIN);
 }
 
-function highestEpochIn({ id, batches }: SourceSnapshot): number {
+/** The highest epoch to which a number in the snapshot belongs. Decodes every record. */
+export function highestEpochIn({ id, batches }: Pick<SourceSnapshot, "id" | "batches">): number {
   let highest = Math.max(id.epoch, Math.ceil(id.endOffset / OFFSETS_PER_EPOCH));
   for (const batch of batches()) {
     for (const { value } of batch.control ? [] : readRecords(batch)) {

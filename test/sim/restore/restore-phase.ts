@@ -93,7 +93,8 @@ function restore(
   { nowMs, prng, discardsMetadata }: { nowMs: number; prng: Prng; discardsMetadata: boolean },
 ): void {
   const { renumbering } = world.host(1).build;
-  const epoch = renumbering.renumberedEpoch(source, 0, nowMs);
+  const highestEpoch = renumbering.highestEpochIn(source);
+  const epoch = renumbering.renumberedEpoch({ ...source, highestEpoch }, 0, nowMs);
   const file = { restoreId: "simulated", snapshotId: renumbering.renumberedId(epoch) };
   const bytes = concatBytes([...renumbering.renumberedBatches(source, epoch)]);
   const sourceEndOffset = source.id.endOffset;
