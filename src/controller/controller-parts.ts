@@ -173,7 +173,7 @@ function idleRunsOf({ document, config }: Settings, log: NodeStores["log"], opti
   const isPeriodic = !isHosted(document) || config.metadataMaxIdleIntervalMs > 0;
   // A voter that has postponed its repair is needed for an election. Reading the damaged part would stop it again.
   const isIntact = options.damage === null;
-  return new IdleRuns(log, options.budget, () => isIntact && isPeriodic);
+  return new IdleRuns(log, options.budget, isIntact && isPeriodic);
 }
 
 /** What Raft needs to know from the connections to other controllers. */

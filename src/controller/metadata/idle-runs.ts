@@ -42,14 +42,14 @@ export class IdleRuns {
   readonly #log: Log;
   readonly #budget: WorkBudget;
   /** While this is false, the log is not read, and no batch counts as idle. */
-  readonly isNeeded: () => boolean;
+  readonly isNeeded: boolean;
   /** Ascending, with other batches in between. */
   readonly #runs: CountedRun[] = [];
   #scannedEndOffset = 0;
   #idleCount = 0;
   #readBytes = MIN_READ_BYTES;
 
-  constructor(log: Log, budget: WorkBudget, isNeeded = () => true) {
+  constructor(log: Log, budget: WorkBudget, isNeeded = true) {
     this.isNeeded = isNeeded;
     this.#log = log;
     this.#budget = budget;
@@ -58,7 +58,7 @@ export class IdleRuns {
   /** Whether a part of the committed log is not indexed. Until then it counts as not idle. */
   get hasWork(): boolean {
     const { startOffset, committedEndOffset } = this.#log;
-    return this.isNeeded() && Math.max(this.#scannedEndOffset, startOffset) < committedEndOffset;
+    return this.isNeeded && Math.max(this.#scannedEndOffset, startOffset) < committedEndOffset;
   }
 
   get scannedEndOffset(): number {
@@ -118,7 +118,7 @@ export class IdleRuns {
 
   /** Whether the log may change the state from `offset` on. The part that waits for its scan is ignored. */
   hasChangesFrom(offset: number): boolean {
-    return !this.isNeeded() || this.rangeFrom(offset).startOffset < this.#scannedEndOffset;
+    return !this.isNeeded || this.rangeFrom(offset).startOffset < this.#scannedEndOffset;
   }
 
   /** The offset from which `count` records up to `endOffset` are not idle; negative if there are fewer. */

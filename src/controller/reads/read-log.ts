@@ -212,7 +212,7 @@ export class CommittedLog {
 
   /** The batches that a read of records with this filter leaves out. */
   #skipped(filter?: LogFilter): IdleRuns | undefined {
-    const isSkipping = this.#idleRuns?.isNeeded() && !filter?.types?.includes("NO_OP_RECORD");
+    const isSkipping = this.#idleRuns?.isNeeded && !filter?.types?.includes("NO_OP_RECORD");
     return isSkipping ? this.#idleRuns : undefined;
   }
 
