@@ -27,7 +27,6 @@ const TOKEN_ID_END = 15;
 export class Calls {
   readonly #transport: Transport;
   readonly #readsOwnWrites: boolean;
-  readonly #tokenId: string | null;
   #clusterId: string | null;
   /** The offset of the newest change made with this client. */
   #writtenOffset: number | null = null;
@@ -36,13 +35,11 @@ export class Calls {
     transport: Transport,
     options: {
       readonly clusterId: string | null;
-      readonly token: string | null;
       readonly readsOwnWrites: boolean;
     },
   ) {
     this.#transport = transport;
     this.#clusterId = options.clusterId;
-    this.#tokenId = options.token?.slice(TOKEN_ID_START, TOKEN_ID_END) ?? null;
     this.#readsOwnWrites = options.readsOwnWrites;
   }
 
@@ -88,7 +85,9 @@ export class Calls {
       return await this.call("revokeAccessToken", { params: { token_id: tokenId } }, options);
     } catch (error) {
       if (!(error instanceof QuorateError) || !error.isOutcomeUnknown) throw error;
-      const isGone = error.status === 404 || (error.status === 401 && tokenId === this.#tokenId);
+      const refused = error.status === 401 ? await this.#transport.token(options.signal) : null;
+      const isGone =
+        error.status === 404 || refused?.slice(TOKEN_ID_START, TOKEN_ID_END) === tokenId;
       if (!isGone) throw error;
       const { requestId } = error;
       return { value: null, offset: null, epoch: null, etag: null, requestId, replayed: false };

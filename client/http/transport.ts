@@ -8,10 +8,13 @@ import type { CallOptions } from "./call-options.ts";
 import type { Endpoint, RequestParts } from "./endpoint.ts";
 import { errorOf, invalidRequest, QuorateError, unreachable } from "./quorate-error.ts";
 
+/** An access token, or a function that returns the current one. */
+export type TokenSource = string | (() => string | Promise<string>);
+
 interface TransportOptions {
   /** The URLs of the gateways, to which paths are appended. */
   readonly baseUrls: readonly string[];
-  readonly token: string | null;
+  readonly token: TokenSource | null;
   readonly fetch: Fetch;
   /** The time for all attempts of a call. */
   readonly timeoutMs: number;
@@ -30,7 +33,7 @@ export interface OpenResponse {
 
 type Outcome<T> =
   | { readonly value: T }
-  | { readonly error: QuorateError; readonly isSent: boolean };
+  | { readonly error: QuorateError; readonly canRetry: boolean };
 
 interface Request {
   readonly endpoint: Endpoint;
@@ -61,6 +64,24 @@ export class Transport {
   /** The base URL to which the next request goes. */
   async baseUrl(): Promise<string> {
     return this.#addresses.known(false) ?? (await this.#addresses.search()).url;
+  }
+
+  /**
+   * The current access token without surrounding white space; null if the client has none. Rejects with a QuorateError if the
+   * token's function fails, or has not returned when `signal` aborts.
+   */
+  async token(signal?: AbortSignal): Promise<string | null> {
+    const source = this.#options.token;
+    if (source === null) return null;
+    try {
+      const pending = Promise.resolve(typeof source === "string" ? source : source());
+      const token = (await (signal ? abortable(pending, signal) : pending)).trim();
+      // The error of `Headers` would quote the secret.
+      if (/[^ -~]/.test(token)) throw new Error("it must be one line of ASCII");
+      return token;
+    } catch (error) {
+      throw invalidRequest(`no usable access token (${messageOf(error)})`, error);
+    }
   }
 
   /** Makes a call. `take` reads the body; an error while reading counts as a failed attempt. */
@@ -103,14 +124,14 @@ export class Transport {
       const outcome: Outcome<T> =
         typeof base === "string"
           ? await this.#attempt(request, options, { base, leftMs, use })
-          : { error: base, isSent: false };
+          : { error: base, canRetry: true };
       if ("value" in outcome) return outcome.value;
       const error: QuorateError = isLost ? outcome.error.withUnknownOutcome() : outcome.error;
       isLost = error.isOutcomeUnknown;
       const delayMs = Math.max(backoffMs(tries), error.retryAfterMs ?? 0);
       const isLate = performance.now() + delayMs >= deadlineMs;
       const isLast = tries >= request.maxTries || isLate;
-      if (isLast || (outcome.isSent && !mayRetry(request.endpoint, error))) throw error;
+      if (isLast || !outcome.canRetry) throw error;
       await sleep(delayMs, signal);
     }
   }
@@ -148,21 +169,26 @@ export class Transport {
     const timer = new AbortTimer(signal);
     timer.restart(isRepeatable ? Math.min(tryTimeoutMs + waitMs, leftMs) : leftMs);
     try {
-      const response = await this.#options.fetch(base + target, { ...init, signal: timer.signal });
+      const token = await this.token(timer.signal);
+      const headers = new Headers(init.headers);
+      if (token !== null) headers.set("Authorization", `Bearer ${token}`);
+      const sent = { ...init, headers, signal: timer.signal };
+      const response = await this.#options.fetch(base + target, sent);
       const isSuperseded = this.#addresses.all.length > 1 ? () => this.#isSuperseded(base) : null;
       if (response.ok) return { value: await use({ response, timer, isSuperseded }) };
       const error = await errorOf(response, isChange);
       timer.end();
       if (response.status >= 500) this.#addresses.markFailed(base);
-      return { error, isSent: true };
+      return { error, canRetry: mayRetry(endpoint, error) };
     } catch (thrown) {
       // After an abort, some implementations of fetch throw another error than the signal's reason.
       const reason: unknown = timer.signal.aborted ? timer.signal.reason : thrown;
       timer.end();
       signal?.throwIfAborted();
-      if (thrown instanceof QuorateError) throw thrown;
+      if (thrown instanceof QuorateError) return { error: thrown, canRetry: false };
       this.#addresses.markFailed(base);
-      return { error: unreachable([{ url: base, cause: reason }], isChange), isSent: true };
+      const error = unreachable([{ url: base, cause: reason }], isChange);
+      return { error, canRetry: mayRetry(endpoint, error) };
     }
   }
 
@@ -177,13 +203,12 @@ export class Transport {
       return this.#build(endpoint, input);
     } catch (error) {
       if (error instanceof QuorateError) throw error;
-      throw invalidRequest(error instanceof Error ? error.message : String(error), error);
+      throw invalidRequest(messageOf(error), error);
     }
   }
 
   #build(endpoint: Endpoint, input: RequestParts): Request {
     const headers = headersOf(input);
-    if (this.#options.token !== null) headers.set("Authorization", `Bearer ${this.#options.token}`);
     const init: RequestInit = { method: endpoint.method, headers };
     if (input.body !== undefined) {
       headers.set("Content-Type", "application/json");
@@ -194,6 +219,10 @@ export class Transport {
     const { maxTries } = this.#options;
     return { endpoint, target, init, waitMs: input.waitMs ?? 0, maxTries, mustConfirm };
   }
+}
+
+function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
 }
 
 function mayRetry({ retryOn }: Endpoint, { status }: QuorateError): boolean {

@@ -287,3 +287,28 @@ test.each([
   expect((await failed(gateway.client().topics.create(TOPIC, options))).errorCode).toBe(42202);
   expect(gateway.seen).toHaveLength(before.length + 1);
 });
+
+test("the client calls a token function for each attempt", async () => {
+  const gateway = new FakeGateway().give(lost, json(TOPIC));
+  const token = vi.fn().mockReturnValueOnce("old").mockResolvedValueOnce("new\n");
+  await settled(gateway.client({ token }).topics.create(TOPIC));
+  const sent = gateway.seen.map(({ headers }) => headers.get("Authorization"));
+  expect(sent).toEqual(["Bearer old", "Bearer new"]);
+});
+
+test.each([
+  ["throws", () => Promise.reject(new Error("no file")), "no file"],
+  ["hangs", () => new Promise<string>(() => undefined), "no response within 50 ms"],
+  ["returns two lines", () => "secret\nsecret", "it must be one line of ASCII"],
+])("a call fails without a request if the token function %s", async (_, token, reason) => {
+  const gateway = new FakeGateway();
+  const error = await failed(gateway.client({ token, tryTimeoutMs: 50 }).topics.create(TOPIC));
+  expect(error.message).toBe(`Cannot send the request: no usable access token (${reason}).`);
+  expect([error.isOutcomeUnknown, gateway.seen]).toEqual([false, []]);
+});
+
+test("the outcome of a lost attempt stays unknown if the token function fails afterwards", async () => {
+  const token = vi.fn().mockReturnValueOnce("old").mockRejectedValue(new Error("no file"));
+  const client = new FakeGateway().give(lost).client({ token });
+  expect((await failed(client.topics.create(TOPIC))).isOutcomeUnknown).toBe(true);
+});
