@@ -7,6 +7,8 @@
 export const CONNECTIONS = {
   /** How long an HTTP client may read nothing of a large response or a stream. Then it is disconnected. */
   httpSendTimeoutMs: 30_000,
+  /** The same while other requests wait for the memory of that response. */
+  httpStallMs: 10_000,
   /** The connections to the HTTP listener of one controller. A broker on the HTTP API needs two or three. A further connection replaces the one whose last response is the oldest. */
   http: 4000,
 
@@ -53,7 +55,7 @@ export const MEMORY = {
 
   /** The large HTTP request bodies in a gateway. Further ones wait for their turn, and replace those of slow clients. */
   httpRequestBytes: 4 * 1024 * 1024,
-  /** The large HTTP responses that clients have not read yet. Further reads wait for their turn, and slow clients are disconnected. */
+  /** The large HTTP responses that clients have not read yet, or that are being computed. One token can have a quarter, and its brokers another one. Further large reads wait for their turn before they begin. */
   httpResponseBytes: 12 * 1024 * 1024,
   /** The response bodies and feed events that a gateway caches. A full cache is cleared. */
   httpCacheBytes: 4 * 1024 * 1024,
@@ -101,6 +103,8 @@ export const WORK = {
   gatewayPolls: 128,
   /** How long an HTTP request waits for its turn at a limit of the gateway. Then it gets 429 or 503. */
   gatewayWaitMs: 5000,
+  /** How long a response that has begun waits for the turn of its next part. Then it can break off. */
+  gatewayPartWaitMs: 60_000,
 } as const;
 
 /** How often something may happen. */

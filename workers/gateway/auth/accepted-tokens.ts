@@ -23,6 +23,15 @@ export class AcceptedTokens {
   }
 }
 
+const byCluster = new WeakMap<object, AcceptedTokens>();
+
+/** The tokens of the cluster with this `ControllerDirectory`. */
+export function acceptedTokensOf(directory: object): AcceptedTokens {
+  const tokens = byCluster.get(directory) ?? new AcceptedTokens();
+  byCluster.set(directory, tokens);
+  return tokens;
+}
+
 function keyOf({ tokenId, secretHash }: Credentials): string {
   return `${tokenId} ${String.fromCharCode(...secretHash)}`;
 }

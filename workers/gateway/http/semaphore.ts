@@ -5,72 +5,77 @@
  * waiting request can take its place.
  */
 
-import { present } from "../../../src/base/assert.ts";
-import { FairQueue } from "../../../src/limits/fair-queue.ts";
 import { WORK } from "../../../src/limits/limits.ts";
 import type { Timers } from "../../bindings/timers.ts";
 
 /** How often a waiting request looks for expired leases. */
 const CHECK_MS = 1000;
+/** A waiting request that has not looked for this long gets no turn, because the platform has probably dropped it. */
+const SILENT_MS = 2 * CHECK_MS;
 
 /** Identifies the holder of a part of the capacity. */
 export interface Permit {
+  readonly owner: string;
+  /** A change takes effect with `renew`. */
+  amount: number;
   /** Called when another request takes that part. It runs in the context of the other request, so it must not do IO. */
   onRevoked?: () => void;
 }
 
 interface Waiter {
   readonly permit: Permit;
-  readonly amount: number;
+  seenMs: number;
   isGranted: boolean;
   wake?: () => void;
 }
 
 export class Semaphore {
   readonly #capacity: number;
+  readonly #ownerCapacity: number;
   readonly #leaseMs: number;
   readonly #timers: Timers;
   /** Oldest first. */
   readonly #held = new Map<Permit, { readonly amount: number; readonly sinceMs: number }>();
-  readonly #waiting = new FairQueue<Waiter>(1);
+  /** By owner, in the order of their turns. No set is empty. */
+  readonly #waiting = new Map<string, Set<Waiter>>();
+  readonly #usedByOwner = new Map<string, number>();
   #used = 0;
 
-  /** A request starts while any capacity is free, so the last one can exceed `capacity` by its own amount. */
-  constructor(capacity: number, leaseMs: number, timers: Timers) {
+  /** A request starts while any capacity is free, so the last one can exceed both capacities by its own amount. */
+  constructor(capacity: number, leaseMs: number, timers: Timers, ownerCapacity = capacity) {
     this.#capacity = capacity;
+    this.#ownerCapacity = ownerCapacity;
     this.#leaseMs = leaseMs;
     this.#timers = timers;
   }
 
   /** Returns null if the caller would have to wait. */
-  tryAcquire(amount: number): Permit | null {
+  tryAcquire(amount: number, owner = ""): Permit | null {
     this.#advance();
-    if (!this.#makeRoom(this.#leaseMs)) return null;
-    const permit = {};
-    this.#hold(permit, amount);
-    return permit;
+    const hasRoom = this.#makeRoomOf(owner) && this.#makeRoom(this.#leaseMs);
+    return hasRoom ? this.#hold({ owner, amount }) : null;
   }
 
-  /** Waits for the turn of `owner`. Resolves to null after `WORK.gatewayWaitMs`. */
-  async acquire(owner: string, amount: number): Promise<Permit | null> {
-    return this.tryAcquire(amount) ?? this.#awaitTurn(owner, amount);
+  /** Waits for the turn of `owner`. Resolves to null after `maxWaitMs`. */
+  async acquire(
+    owner: string,
+    amount: number,
+    maxWaitMs: number = WORK.gatewayWaitMs,
+  ): Promise<Permit | null> {
+    return this.tryAcquire(amount, owner) ?? this.#awaitTurn({ owner, amount }, maxWaitMs);
   }
 
-  /** Sets the amount of a permit that cannot wait, and revokes the oldest permits if no capacity is free. */
-  force(permit: Permit, amount: number): void {
-    const held = this.#held.get(permit);
-    if (held !== undefined && held.amount >= amount) return;
-    this.#remove(permit);
+  /** For a caller that cannot wait. Revokes the oldest permits if no capacity is free. */
+  force(amount: number): Permit {
     this.#makeRoom(0);
-    this.#hold(permit, amount);
+    return this.#hold({ owner: "", amount });
   }
 
-  /** Restarts the lease of a holder that makes progress. */
+  /** Restarts a lease, also one that was revoked. It displaces no other holder, even beyond the capacity. */
   renew(permit: Permit): void {
-    const held = this.#held.get(permit);
-    if (held === undefined) return;
     this.#remove(permit);
-    this.#hold(permit, held.amount);
+    this.#hold(permit);
+    this.#advance();
   }
 
   /** Has no effect on a permit that was released or revoked. */
@@ -79,27 +84,42 @@ export class Semaphore {
     this.#advance();
   }
 
-  async #awaitTurn(owner: string, amount: number): Promise<Permit | null> {
-    const waiter: Waiter = { permit: {}, amount, isGranted: false };
-    this.#waiting.add(owner, waiter);
-    for (let waitedMs = 0; waitedMs < WORK.gatewayWaitMs; waitedMs += CHECK_MS) {
+  async #awaitTurn(permit: Permit, maxWaitMs: number): Promise<Permit | null> {
+    const waiter: Waiter = { permit, seenMs: 0, isGranted: false };
+    this.#enqueue(waiter);
+    for (let waitedMs = 0; waitedMs < maxWaitMs; waitedMs += CHECK_MS) {
       const { promise, resolve } = Promise.withResolvers<void>();
       waiter.wake = resolve;
       const cancel = this.#timers.after(CHECK_MS, resolve);
       await promise;
       cancel();
+      if (!waiter.isGranted) this.#enqueue(waiter);
       this.#advance();
-      if (waiter.isGranted) return waiter.permit;
+      if (waiter.isGranted) return permit;
     }
-    this.#waiting.remove((other) => other === waiter);
+    const waiters = this.#waiting.get(permit.owner);
+    if (waiters?.delete(waiter) && waiters.size === 0) this.#waiting.delete(permit.owner);
     return null;
   }
 
+  /** A waiter that is in the queue keeps its place. */
+  #enqueue(waiter: Waiter): void {
+    const { owner } = waiter.permit;
+    waiter.seenMs = this.#timers.nowMs();
+    this.#waiting.set(owner, (this.#waiting.get(owner) ?? new Set<Waiter>()).add(waiter));
+  }
+
+  /** An owner that has had its turn moves to the end, where the loop visits it again. */
   #advance(): void {
-    while (this.#waiting.size > 0 && this.#makeRoom(this.#leaseMs)) {
-      const { item: waiter, share } = present(this.#waiting.take(), "the queue is not empty");
-      share.spent += 1;
-      this.#hold(waiter.permit, waiter.amount);
+    for (const [owner, waiters] of this.#waiting) {
+      if (!this.#makeRoom(this.#leaseMs)) return;
+      if (!this.#makeRoomOf(owner)) continue;
+      const waiter = waiters.values().next().value as Waiter;
+      waiters.delete(waiter);
+      this.#waiting.delete(owner);
+      if (waiters.size > 0) this.#waiting.set(owner, waiters);
+      if (this.#ageMs(waiter.seenMs) >= SILENT_MS) continue;
+      this.#hold(waiter.permit);
       waiter.isGranted = true;
       waiter.wake?.();
     }
@@ -109,21 +129,47 @@ export class Semaphore {
   #makeRoom(minAgeMs: number): boolean {
     for (const [permit, { sinceMs }] of this.#held) {
       if (this.#used < this.#capacity) break;
-      // The clock can be set back.
-      if (Math.abs(this.#timers.nowMs() - sinceMs) < minAgeMs) return false;
-      this.#remove(permit);
-      permit.onRevoked?.();
+      if (this.#ageMs(sinceMs) < minAgeMs) return false;
+      this.#revoke(permit);
     }
     return true;
   }
 
-  #hold(permit: Permit, amount: number): void {
-    this.#held.set(permit, { amount, sinceMs: this.#timers.nowMs() });
-    this.#used += amount;
+  /** The same for the capacity and the expired permits of one owner. */
+  #makeRoomOf(owner: string): boolean {
+    for (const [permit, { sinceMs }] of this.#held) {
+      if ((this.#usedByOwner.get(owner) ?? 0) < this.#ownerCapacity) break;
+      if (this.#ageMs(sinceMs) < this.#leaseMs) return false;
+      if (permit.owner === owner) this.#revoke(permit);
+    }
+    return true;
+  }
+
+  /** The clock can be set back. */
+  #ageMs(sinceMs: number): number {
+    return Math.abs(this.#timers.nowMs() - sinceMs);
+  }
+
+  #hold(permit: Permit): Permit {
+    this.#held.set(permit, { amount: permit.amount, sinceMs: this.#timers.nowMs() });
+    this.#count(permit.owner, permit.amount);
+    return permit;
+  }
+
+  #revoke(permit: Permit): void {
+    this.#remove(permit);
+    permit.onRevoked?.();
   }
 
   #remove(permit: Permit): void {
-    this.#used -= this.#held.get(permit)?.amount ?? 0;
+    this.#count(permit.owner, -(this.#held.get(permit)?.amount ?? 0));
     this.#held.delete(permit);
+  }
+
+  #count(owner: string, amount: number): void {
+    this.#used += amount;
+    const used = (this.#usedByOwner.get(owner) ?? 0) + amount;
+    if (used === 0) this.#usedByOwner.delete(owner);
+    else this.#usedByOwner.set(owner, used);
   }
 }

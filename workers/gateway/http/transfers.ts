@@ -8,13 +8,14 @@ import type { LimitName } from "../../../src/limits/limit-counts.ts";
 import { CONNECTIONS, MEMORY, SIZE } from "../../../src/limits/limits.ts";
 import type { Timers } from "../../bindings/timers.ts";
 import { badRequest, HttpError } from "./kafka-error.ts";
+import { Reservation, ResponseMemory } from "./response-memory.ts";
 import { type Permit, Semaphore } from "./semaphore.ts";
 
 /** A body up to this size is not counted. Parsing it costs about as much as asking a controller about the access token. */
 const SMALL_BODY_BYTES = 8192;
 /** The platform gets a response in pieces of this size. workerd queues up to 16 pieces or about 400 KB for each connection. */
 export const PIECE_BYTES = 65_536;
-/** A client that needs longer for a request body, or for one piece of a response, loses its memory to a waiting request. */
+/** A client that needs longer for a request body loses its memory to a waiting request. */
 const LEASE_MS = 2000;
 /** How often a response checks that its client reads. */
 const CHECK_MS = 5000;
@@ -31,14 +32,16 @@ interface Sender {
 export type NextPart = () => Promise<Uint8Array | null> | Uint8Array | null;
 
 export class Transfers {
+  /** By the operation id of a list, the size of its latest first page. */
+  readonly pageBytes = new Map<string, number>();
   readonly #requests: Semaphore;
-  readonly #responses: Semaphore;
+  readonly #responses: ResponseMemory;
   readonly #exceededLimits: Record<LimitName, number>;
 
   /** Requests that are refused or dropped are counted in `exceededLimits`. */
   constructor(timers: Timers, exceededLimits: Record<LimitName, number>) {
     this.#requests = new Semaphore(MEMORY.httpRequestBytes, LEASE_MS, timers);
-    this.#responses = new Semaphore(MEMORY.httpResponseBytes, LEASE_MS, timers);
+    this.#responses = new ResponseMemory(timers);
     this.#exceededLimits = exceededLimits;
   }
 
@@ -74,14 +77,9 @@ export class Transfers {
     }
   }
 
-  /** Reserves memory for a response; null if none is free. */
-  tryReserve(sizeBytes: number): Permit | null {
-    return this.#responses.tryAcquire(sizeBytes);
-  }
-
-  /** Waits for the memory for a response. Throws 429. A reservation that is not passed to `send` expires. */
-  async reserve(owner: string, sizeBytes: number): Promise<Permit> {
-    return (await this.#responses.acquire(owner, sizeBytes)) ?? this.#refuse("unsent-bytes");
+  /** An empty reservation for a response. */
+  newReservation(owner: string): Reservation {
+    return new Reservation(this.#responses, owner);
   }
 
   /**
@@ -91,7 +89,7 @@ export class Transfers {
   send(
     nextPart: NextPart,
     disconnect: () => void,
-    permit: Permit = {},
+    reservation: Reservation,
   ): ReadableStream<Uint8Array> {
     /** The unsent bytes of the current part; null once the response has ended or lost its memory. */
     let rest: Uint8Array | null = NO_BYTES;
@@ -99,7 +97,7 @@ export class Transfers {
     const end = (): void => {
       rest = null;
       watchdog.stop();
-      this.#responses.release(permit);
+      reservation.release();
     };
     const drop = (): void => {
       if (rest !== null) this.#exceededLimits["unsent-bytes"] += 1;
@@ -110,20 +108,25 @@ export class Transfers {
       end();
       disconnect();
     });
-    permit.onRevoked = drop;
+    reservation.onLost = () => {
+      if (rest !== NO_BYTES) drop();
+    };
     const nextPiece = async (): Promise<Uint8Array | null> => {
       if (rest?.length === 0) {
         const part = await nextPart();
-        if (part === null || part.length <= PIECE_BYTES || isCancelled) return part;
-        this.#responses.force(permit, part.length);
+        if (part === null || part.length <= PIECE_BYTES || isCancelled) {
+          reservation.release();
+          return part;
+        }
+        reservation.hold(part.length);
         rest = part;
       }
       if (rest === null) throw outOfMemory();
       // A copy, because a view would keep the whole part in memory.
       const piece = rest.slice(0, PIECE_BYTES);
       rest = rest.length > PIECE_BYTES ? rest.subarray(PIECE_BYTES) : NO_BYTES;
-      if (rest === NO_BYTES) this.#responses.release(permit);
-      else this.#responses.renew(permit);
+      if (rest === NO_BYTES) reservation.release();
+      else reservation.noteProgress();
       return piece;
     };
     const source: UnderlyingSource<Uint8Array> = {
@@ -148,10 +151,11 @@ export class Transfers {
 
   async #admit(sender: Sender, sizeBytes: number): Promise<Permit> {
     await sender.authenticate();
-    return (await this.#requests.acquire(sender.owner, sizeBytes)) ?? this.#refuse("request-bytes");
+    return (await this.#requests.acquire(sender.owner, sizeBytes)) ?? this.refuse("request-bytes");
   }
 
-  #refuse(limit: LimitName): never {
+  /** Throws 429. */
+  refuse(limit: LimitName): never {
     this.#exceededLimits[limit] += 1;
     throw outOfMemory();
   }

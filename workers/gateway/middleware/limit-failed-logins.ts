@@ -6,7 +6,7 @@
 import { networkOf } from "../../../src/base/ip-address.ts";
 import { FailedLogins } from "../../../src/limits/failed-logins.ts";
 import { WORK } from "../../../src/limits/limits.ts";
-import { AcceptedTokens } from "../auth/accepted-tokens.ts";
+import { acceptedTokensOf } from "../auth/accepted-tokens.ts";
 import { HttpError } from "../http/kafka-error.ts";
 import { Semaphore } from "../http/semaphore.ts";
 import type { ControllerDirectory } from "../quorum/controller-directory.ts";
@@ -17,13 +17,8 @@ import { setIdentity } from "./identify.ts";
 /** Short, because the platform drops the request of a client that disconnects. */
 const LEASE_MS = 1000;
 
-interface ClusterLogins {
-  readonly acceptedTokens: AcceptedTokens;
-  /** The calls that verify the tokens of blocked addresses. */
-  readonly verifications: Semaphore;
-}
-
-const byCluster = new WeakMap<ControllerDirectory, ClusterLogins>();
+/** The calls that verify the tokens of blocked addresses. */
+const byCluster = new WeakMap<ControllerDirectory, Semaphore>();
 
 /** Counts 401 responses by address and cluster, and throws 429 beyond the limit. Each isolate counts on its own. */
 export function limitFailedLogins(): Middleware {
@@ -42,7 +37,7 @@ export function limitFailedLogins(): Middleware {
     const isBlocked = () => failures.blockedMs(network, clusterName, timers.nowMs()) > 0;
     if (isBlocked() && !(await hasValidToken(context, network))) throw tooManyFailures();
     await next();
-    const { acceptedTokens } = loginsOf(quorumClient);
+    const acceptedTokens = acceptedTokensOf(quorumClient.directory);
     const credentials = request.identity?.credentials;
     const { status } = context.res;
     // Only the reply of a controller has an offset.
@@ -57,10 +52,10 @@ export function limitFailedLogins(): Middleware {
 /** Asks a controller in the turn of `network`, unless one has accepted the token before. False if that fails for any reason. */
 async function hasValidToken(context: GatewayContext, network: string): Promise<boolean> {
   const quorumClient = context.get("quorumClient");
-  const { acceptedTokens, verifications } = loginsOf(quorumClient);
+  const verifications = verificationsOf(quorumClient);
   const identity = await setIdentity(context).catch(() => null);
   if (!identity?.credentials) return false;
-  if (acceptedTokens.has(identity.credentials)) return true;
+  if (acceptedTokensOf(quorumClient.directory).has(identity.credentials)) return true;
   const permit = await verifications.acquire(network, 1);
   if (permit === null) return false;
   const reply = await quorumClient.authenticate(null).catch(() => null);
@@ -68,13 +63,11 @@ async function hasValidToken(context: GatewayContext, network: string): Promise<
   return reply !== null;
 }
 
-function loginsOf({ directory, timers }: QuorumClient): ClusterLogins {
-  const logins = byCluster.get(directory) ?? {
-    acceptedTokens: new AcceptedTokens(),
-    verifications: new Semaphore(WORK.gatewayUnverifiedCalls, LEASE_MS, timers),
-  };
-  byCluster.set(directory, logins);
-  return logins;
+function verificationsOf({ directory, timers }: QuorumClient): Semaphore {
+  const verifications =
+    byCluster.get(directory) ?? new Semaphore(WORK.gatewayUnverifiedCalls, LEASE_MS, timers);
+  byCluster.set(directory, verifications);
+  return verifications;
 }
 
 function tooManyFailures(): HttpError {

@@ -12,7 +12,7 @@ import { finishRestore, readProgress, uploadPart } from "../backup/restore-clust
 import { badRequest, notFound } from "../http/kafka-error.ts";
 import { readMembers } from "../quorum/read-members.ts";
 import { readProtection } from "../quorum/read-protection.ts";
-import { responseStream } from "../routing/bodies.ts";
+import { downloadStream } from "../routing/bodies.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { fields, integer, integerText, text } from "../routing/input.ts";
 import { principal } from "../routing/parameters.ts";
@@ -48,7 +48,7 @@ const download = route({
     await quorumClient.authenticate(requiredAction(CLUSTER_ACTION));
     const { nextPart } = await openBackup(quorumClient);
     const headers = { "Content-Type": "application/octet-stream" };
-    return context.body(responseStream(context, nextPart), 200, headers);
+    return context.body(downloadStream(context, nextPart), 200, headers);
   },
 });
 
@@ -76,7 +76,7 @@ const downloadCopy = route({
       throw notFound(`Voter ${controllerId} cannot be found.`);
     const nextPart = await openCopy(quorumClient, { clusterId, controllerId });
     const headers = { "Content-Type": "application/octet-stream" };
-    return context.body(responseStream(context, nextPart), 200, headers);
+    return context.body(downloadStream(context, nextPart), 200, headers);
   },
 });
 

@@ -1,7 +1,27 @@
 /** The bodies of requests and responses, within the gateway's shares of memory. */
 
+import { WORK } from "../../../src/limits/limits.ts";
+import { acceptedTokensOf } from "../auth/accepted-tokens.ts";
+import { HttpError } from "../http/kafka-error.ts";
+import type { Reservation } from "../http/response-memory.ts";
 import { type NextPart, PIECE_BYTES } from "../http/transfers.ts";
 import type { GatewayContext } from "./gateway-context.ts";
+
+/** Up to this size a body is not counted. A stream costs more time, and the platform would queue so few pieces anyway. */
+export const SMALL_RESPONSE_BYTES = 2 * PIECE_BYTES;
+/** A part of a snapshot, or a part of the image with its copy. */
+export const PART_BYTES = 512 * 1024;
+/** The common owner of all tokens that no controller has accepted yet. */
+const UNVERIFIED = "";
+
+export interface Admission {
+  /** Brokers have a turn and a share of memory apart from other clients with their token. */
+  readonly isOfBroker?: boolean;
+  /** The memory that is reserved until the size of the result is known. */
+  readonly sizeBytes?: number;
+  /** Set when a refusal would break off a response, which therefore waits longer. */
+  readonly hasBegun?: boolean;
+}
 
 /** Thrown for the response to a read while no memory is free. */
 class NoMemory extends Error {
@@ -28,38 +48,80 @@ export function withRequestBody(
 }
 
 /**
- * Runs the handler of a route. The size of a response is known only once it exists, and it would occupy memory while it waited. So
- * a read that finds no free memory drops its response, waits for a reservation, and runs once more. Throws 429.
+ * Runs a large read in the turn of its client, once there is memory for the result. Throws 429 if that takes too long. `work` has
+ * to make a call with the client's token, and must not wait for changes. The memory stays reserved until the result is sent, as the
+ * body of `responseBody` or as the next part of `responseStream`.
+ */
+export async function admitted<T>(
+  context: GatewayContext,
+  work: () => Promise<T>,
+  { isOfBroker = false, sizeBytes = PART_BYTES, hasBegun = false }: Admission = {},
+): Promise<T> {
+  const quorumClient = context.get("quorumClient");
+  const credentials = quorumClient.request.identity?.credentials;
+  const acceptedTokens = acceptedTokensOf(quorumClient.directory);
+  const isUnverified = credentials && !hasBegun && !acceptedTokens.has(credentials);
+  const reservation = reservationOf(context);
+  try {
+    if (!isUnverified || !reservation.tryHold(sizeBytes, UNVERIFIED)) {
+      // Invalid tokens never wait here, where each one would have a turn of its own.
+      if (isUnverified) await quorumClient.authenticate(null);
+      const owner = ownerOf(context) + (isOfBroker ? " broker" : "");
+      const maxWaitMs = hasBegun ? WORK.gatewayPartWaitMs : WORK.gatewayWaitMs;
+      if (!(await reservation.awaitTurn(owner, sizeBytes, maxWaitMs)))
+        context.get("transfers").refuse("unsent-bytes");
+    }
+    const result = await work();
+    if (credentials) acceptedTokens.add(credentials);
+    return result;
+  } catch (error) {
+    reservation.release();
+    if (credentials && error instanceof HttpError && error.status === 401)
+      acceptedTokens.delete(credentials);
+    throw error;
+  }
+}
+
+/**
+ * Runs the handler of a route, with `admission` if its response is expected to be large. An unexpectedly large one would occupy
+ * memory while it waited. So a read that then finds no free memory drops its response, and runs once more in its turn. Throws 429.
  */
 export async function respondWithinMemory(
   context: GatewayContext,
   handle: () => Promise<Response>,
+  admission: Admission | null = null,
 ): Promise<Response> {
-  // Each page of a complete list has its own reservation.
-  context.set("reservation", undefined);
+  context.set("isLimited", false);
+  const respond = async () => counted(context, await handle());
   try {
-    return await counted(context, await handle());
+    return await (admission === null ? respond() : admitted(context, respond, admission));
   } catch (error) {
+    context.get("reservation")?.release();
     if (!(error instanceof NoMemory)) throw error;
-    context.set(
-      "reservation",
-      await context.get("transfers").reserve(ownerOf(context), error.sizeBytes),
-    );
-    context.set("isLimited", false);
-    return counted(context, await handle());
+    return respondWithinMemory(context, handle, { sizeBytes: error.sizeBytes });
   }
 }
 
-/** A response body in parts. */
+/** A response body in parts. `nextPart` uses `admitted` for the large ones. */
 export function responseStream(
   context: GatewayContext,
   nextPart: NextPart,
 ): ReadableStream<Uint8Array> {
   context.set("isLimited", true);
-  if (context.req.method === "HEAD") return new Blob([]).stream();
-  return context
-    .get("transfers")
-    .send(nextPart, () => abortRequest(context), context.get("reservation"));
+  const reservation = reservationOf(context);
+  if (context.req.method !== "HEAD")
+    return context.get("transfers").send(nextPart, () => abortRequest(context), reservation);
+  reservation.release();
+  return new Blob([]).stream();
+}
+
+/** A response body of which every part is large. */
+export function downloadStream(
+  context: GatewayContext,
+  nextPart: NextPart,
+): ReadableStream<Uint8Array> {
+  const read = async () => nextPart();
+  return responseStream(context, () => admitted(context, read, { hasBegun: true }));
 }
 
 /** A complete response body, for a handler that runs in `respondWithinMemory`. */
@@ -68,22 +130,31 @@ export function responseBody<T extends string | Uint8Array>(
   body: T,
 ): T | ReadableStream<Uint8Array> {
   context.set("isLimited", true);
-  // A stream costs more time than a complete body, and the platform would queue so few pieces anyway.
-  if (body.length <= 2 * PIECE_BYTES) return body;
-  const bytes = typeof body === "string" ? new TextEncoder().encode(body) : (body as Uint8Array);
-  if (context.req.method === "GET" && context.get("reservation") === undefined) {
-    const reservation = context.get("transfers").tryReserve(bytes.length);
-    if (reservation === null) throw new NoMemory(bytes.length);
-    context.set("reservation", reservation);
+  context.set("bodyBytes", body.length);
+  if (body.length <= SMALL_RESPONSE_BYTES) {
+    context.get("reservation")?.release();
+    return body;
   }
-  const parts = [bytes];
+  if (context.req.method === "GET" && !reservationOf(context).tryHold(body.length))
+    throw new NoMemory(body.length);
+  const parts = [typeof body === "string" ? new TextEncoder().encode(body) : (body as Uint8Array)];
   return responseStream(context, () => parts.pop() ?? null);
+}
+
+function reservationOf(context: GatewayContext): Reservation {
+  const reservation =
+    context.get("reservation") ?? context.get("transfers").newReservation(ownerOf(context));
+  context.set("reservation", reservation);
+  return reservation;
 }
 
 /** Counts a response that a handler has created without the functions above. Other statuses have small bodies. */
 async function counted(context: GatewayContext, response: Response): Promise<Response> {
-  const { status } = response;
-  if ((status !== 200 && status !== 207) || context.get("isLimited")) return response;
+  if (context.get("isLimited")) return response;
+  if (response.status !== 200 && response.status !== 207) {
+    context.get("reservation")?.release();
+    return response;
+  }
   return new Response(
     responseBody(context, new Uint8Array(await response.arrayBuffer())),
     response,

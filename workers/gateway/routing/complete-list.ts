@@ -5,13 +5,14 @@
 
 import { wait } from "../../bindings/timers.ts";
 import { HttpError } from "../http/kafka-error.ts";
+import { PART_BYTES, respondWithinMemory, SMALL_RESPONSE_BYTES } from "./bodies.ts";
 import type { GatewayContext } from "./gateway-context.ts";
 import type { Route } from "./route.ts";
 
 /** Runs the handler for one page. `rewrite` turns the JSON of the page into the body of the response. */
 type PageResponder = (
-  pageToken: string | undefined,
-  rewrite: (json: string) => string,
+  page: { readonly page_token?: string | undefined },
+  rewrite?: (json: string) => string,
 ) => Promise<Response>;
 
 interface Page {
@@ -24,24 +25,46 @@ interface Page {
 const NEXT_LINK = /"next":(null)?/;
 const MAX_TRIES = 10;
 
-export function wantsCompleteList({ query }: Route, { req }: GatewayContext): boolean {
-  const isAbsent = (name: string) => req.query(name) === undefined;
-  return "page_token" in query && isAbsent("page_size") && isAbsent("page_token");
+/** Responds with the page that the request names, or else with the complete list. */
+export function respondWithList(
+  context: GatewayContext,
+  route: Route,
+  respond: PageResponder,
+): Promise<Response> {
+  const isAbsent = (name: string) => context.req.query(name) === undefined;
+  return isAbsent("page_size") && isAbsent("page_token")
+    ? completeList(context, route, respond)
+    : firstPage(context, route, () => respond({}));
+}
+
+/** Most lists are small, and must not wait behind large responses. The latest response of the route predicts the size. */
+async function firstPage(
+  context: GatewayContext,
+  { operationId }: Route,
+  respond: () => Promise<Response>,
+): Promise<Response> {
+  const { pageBytes } = context.get("transfers");
+  const sizeBytes = pageBytes.get(operationId) ?? PART_BYTES;
+  const admission = sizeBytes > SMALL_RESPONSE_BYTES ? { sizeBytes } : null;
+  const response = await respondWithinMemory(context, respond, admission);
+  pageBytes.set(operationId, context.get("bodyBytes") ?? 0);
+  return response;
 }
 
 /**
  * All pages reflect the offset of the first one. An error of the first page is thrown. A later one breaks the response off, which
  * leaves invalid JSON, so that no client takes a part of the list for the whole.
  */
-export async function completeList(
+async function completeList(
   context: GatewayContext,
+  route: Route,
   respond: PageResponder,
 ): Promise<Response> {
   let next: string | null = null;
   let hasItems = false;
   // A page is rewritten again if it has to wait for memory, so the result depends only on the arguments.
   const respondWith = (pageToken: string | undefined, hadItems: boolean): Promise<Response> =>
-    respond(pageToken, (json) => {
+    respond({ page_token: pageToken }, (json) => {
       next = null;
       if (pageToken === undefined && NEXT_LINK.exec(json)?.[1] === "null") return json;
       const { kind, data, ...rest } = JSON.parse(json) as Page;
@@ -52,7 +75,7 @@ export async function completeList(
       const end = next === null ? `],${JSON.stringify(rest).slice(1)}` : "";
       return start + comma + JSON.stringify(data).slice(1, -1) + end;
     });
-  const first = await respondWith(undefined, false);
+  const first = await firstPage(context, route, () => respondWith(undefined, false));
   if (next === null) return first;
   const request = context.get("request");
   if (request.asOf !== null) request.pinReadOffset();
@@ -85,9 +108,10 @@ async function withRetries(
   context: GatewayContext,
   respond: () => Promise<Response>,
 ): Promise<Response> {
+  const sizeBytes = Math.max(context.get("bodyBytes") ?? 0, PART_BYTES);
   for (let tries = 1; ; tries += 1) {
     try {
-      return await respond();
+      return await respondWithinMemory(context, respond, { sizeBytes, hasBegun: true });
     } catch (error) {
       const isTemporary = error instanceof HttpError && [429, 503].includes(error.status);
       if (!isTemporary || tries === MAX_TRIES) throw error;

@@ -4,7 +4,7 @@ import type { Context, MiddlewareHandler } from "hono";
 import { clientAddress } from "../auth/request-identity.ts";
 import { rootPathOf } from "../http/base-path.ts";
 import { originOf } from "../http/origin.ts";
-import type { Permit } from "../http/semaphore.ts";
+import type { Reservation } from "../http/response-memory.ts";
 import type { Transfers } from "../http/transfers.ts";
 import type { GatewayMetrics } from "../metrics/gateway-metrics.ts";
 import type { FaultObserver } from "../quorum/fault-observer.ts";
@@ -24,8 +24,10 @@ export interface GatewayVariables {
   useCluster: (env: object) => void;
   /** Set when the body of the response is within the limits on slow clients. */
   isLimited?: boolean;
-  /** The memory for which a read has waited. */
-  reservation?: Permit | undefined;
+  /** The memory of a large response. */
+  reservation?: Reservation;
+  /** The size of the last complete body. Absent for a stream. */
+  bodyBytes?: number;
   /** Set for a response that is not part of the API: a file of the console, or an accepted WebSocket. */
   hasOwnHeaders?: true;
 }

@@ -3,7 +3,7 @@
 import { badRequest } from "../http/kafka-error.ts";
 import { clientIdempotency, clientIdempotencyKey, IDEMPOTENCY_KEY } from "../quorum/idempotency.ts";
 import { respondWithinMemory, withRequestBody } from "./bodies.ts";
-import { completeList, wantsCompleteList } from "./complete-list.ts";
+import { respondWithList } from "./complete-list.ts";
 import { withPermission } from "./denial.ts";
 import { IF_MATCH, IF_NONE_MATCH } from "./etags.ts";
 import type { GatewayContext } from "./gateway-context.ts";
@@ -36,13 +36,11 @@ async function serve(route: Route, context: GatewayContext): Promise<Response> {
   const respond = async (body: Body): Promise<Response> => {
     if (key !== null) await setIdempotency(route, context, { key, body });
     const checked = { clusterId, params, query, body: body.checked };
-    const handle = (call: unknown) =>
-      respondWithinMemory(context, () => route.handle(call as Call<never, never, never>));
-    if (!wantsCompleteList(route, context)) return handle(new Call(context, checked));
-    return completeList(context, (page_token, rewrite) =>
-      handle(
-        new Call(context, { ...checked, query: { ...(query as object), page_token } }, rewrite),
-      ),
+    const handle = (call: unknown) => route.handle(call as Call<never, never, never>);
+    if (!("page_token" in route.query))
+      return respondWithinMemory(context, () => handle(new Call(context, checked)));
+    return respondWithList(context, route, (page, rewrite) =>
+      handle(new Call(context, { ...checked, query: { ...(query as object), ...page } }, rewrite)),
     );
   };
   const { body: schema } = route;

@@ -5,6 +5,7 @@ import { MEMORY, SIZE } from "../../../../src/limits/limits.ts";
 import { realTimers } from "../../../../workers/bindings/timers.ts";
 import { type NextPart, Transfers } from "../../../../workers/gateway/http/transfers.ts";
 import { GatewayMetrics } from "../../../../workers/gateway/metrics/gateway-metrics.ts";
+import { LeaderClient } from "../../../../workers/gateway/quorum/leader-client.ts";
 import { LiveGateway } from "../live-gateway.ts";
 
 beforeEach(() => void vi.useFakeTimers());
@@ -18,7 +19,11 @@ function newTransfers() {
 function send(nextPart: NextPart) {
   const { transfers, exceededLimits } = newTransfers();
   const disconnect = vi.fn();
-  return { body: transfers.send(nextPart, disconnect), disconnect, exceededLimits };
+  return {
+    body: transfers.send(nextPart, disconnect, transfers.newReservation("a")),
+    disconnect,
+    exceededLimits,
+  };
 }
 
 /** Sends the largest body except for its end. `finish` resolves to its size, or the status of the error. */
@@ -85,27 +90,52 @@ test("stalled uploads with invalid tokens occupy no memory", async () => {
   expect(await stalled[0]?.finish()).toBe(401);
 });
 
-test("a response keeps its memory while its client reads, and loses it to another one afterwards", async () => {
+/** Begins an endless response, each part of which fills the share of its owner. */
+async function download(transfers: Transfers, owner: string) {
+  const part = new Uint8Array(MEMORY.httpResponseBytes / 4);
+  const reader = transfers.send(() => part, vi.fn(), transfers.newReservation(owner)).getReader();
+  await reader.read();
+  return reader;
+}
+
+test("a response keeps its memory while its client reads slowly, and loses it 10 s after the last read", async () => {
   const { transfers } = newTransfers();
-  const part = new Uint8Array(MEMORY.httpResponseBytes);
-  const reader = transfers.send(() => part, vi.fn()).getReader();
+  const reader = await download(transfers, "a");
   for (let i = 0; i < 5; i++) {
     await reader.read();
-    await vi.advanceTimersByTimeAsync(1000);
-    expect(transfers.tryReserve(1)).toBe(null);
+    await vi.advanceTimersByTimeAsync(9000);
+    expect(transfers.newReservation("a").tryHold(1)).toBe(false);
   }
   await vi.advanceTimersByTimeAsync(1000);
-  expect(transfers.tryReserve(1)).toEqual({});
+  expect(transfers.newReservation("a").tryHold(1)).toBe(true);
   await expect(reader.read()).rejects.toMatchObject({ status: 429 });
 });
 
-test("a part of a stream that finds no free memory ends the oldest response", async () => {
+test("the slow responses of one owner leave memory for others", async () => {
+  const { transfers } = newTransfers();
+  await download(transfers, "a");
+  const turns = ["a", "b"].map((owner) => transfers.newReservation(owner).awaitTurn(owner, 1));
+  await vi.advanceTimersByTimeAsync(5000);
+  expect(await Promise.all(turns)).toEqual([false, true]);
+});
+
+test("requests that the platform has dropped delay the next one by one lease", async () => {
+  const { transfers } = newTransfers();
+  const turn = () => transfers.newReservation("a").awaitTurn("a", MEMORY.httpResponseBytes);
+  await Promise.race(Array.from({ length: 100 }, turn));
+  const nowMs = Date.now();
+  vi.clearAllTimers();
+  vi.setSystemTime(nowMs);
+  const next = turn();
+  await vi.advanceTimersByTimeAsync(2000);
+  expect(await next).toBe(true);
+});
+
+test("parts that cannot wait and find no free memory displace only each other", async () => {
   const { transfers, exceededLimits } = newTransfers();
-  const part = new Uint8Array(MEMORY.httpResponseBytes / 2);
-  const readers = [1, 2, 3].map(() => transfers.send(() => part, vi.fn()).getReader());
-  for (const reader of readers) await reader.read();
+  const readers = await Promise.all([1, 2, 3].map(() => download(transfers, "a")));
   const results = await Promise.allSettled(readers.map((reader) => reader.read()));
-  expect(results.map(({ status }) => status)).toEqual(["rejected", "fulfilled", "fulfilled"]);
+  expect(results.map(({ status }) => status)).toEqual(["fulfilled", "rejected", "fulfilled"]);
   expect(exceededLimits["unsent-bytes"]).toBe(1);
 });
 
@@ -135,7 +165,7 @@ test("a burst of first requests compresses a public file once", async () => {
   expect(await encoding()).toBe("gzip");
 });
 
-test("concurrent reads of twice the share of memory wait for each other, and all complete", async () => {
+test("concurrent reads of twice the share of memory wait for each other, and each one is computed once", async () => {
   vi.useRealTimers();
   const gateway = LiveGateway.formatted();
   await gateway.join(101);
@@ -146,5 +176,7 @@ test("concurrent reads of twice the share of memory wait for each other, and all
       .length;
   const size = await read();
   const length = Math.ceil((2 * MEMORY.httpResponseBytes) / size);
+  const calls = vi.spyOn(LeaderClient.prototype, "call");
   expect(await Promise.all(Array.from({ length }, read))).toEqual(Array(length).fill(size));
+  expect(calls).toHaveBeenCalledTimes(length);
 });

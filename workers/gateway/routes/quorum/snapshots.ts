@@ -4,7 +4,7 @@ import * as v from "valibot";
 import { snapshotName } from "../../../../src/controller/api/snapshots.ts";
 import type { Snapshot } from "../../../../src/raft/storage/snapshot-store.ts";
 import { badRequest } from "../../http/kafka-error.ts";
-import { responseStream } from "../../routing/bodies.ts";
+import { downloadStream } from "../../routing/bodies.ts";
 import { CLUSTER } from "../../routing/cluster-path.ts";
 import { offsetParameter } from "../../routing/parameters.ts";
 import { requiredAction } from "../../routing/permission.ts";
@@ -140,7 +140,7 @@ const download = route({
     await call.quorumClient.authenticate(requiredAction(CLUSTER_ACTION));
     const [endOffset = 0, epoch = 0] = call.params.snapshot_name.split(/[-.]/).map(Number);
     const { snapshot, nextPart } = await snapshotStream(call.quorumClient, { endOffset, epoch });
-    return call.context.body(responseStream(call.context, nextPart), 200, {
+    return call.context.body(downloadStream(call.context, nextPart), 200, {
       "Content-Type": "application/octet-stream",
       "Quorate-Snapshot-Bytes": String(snapshot.sizeBytes),
     });
