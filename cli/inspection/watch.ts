@@ -1,7 +1,8 @@
 // `quorate watch`: prints the metadata and then each change, one item per line.
 
-import { isDenial, MetadataCache } from "../../client/cache/metadata-cache.ts";
+import { MetadataCache } from "../../client/cache/metadata-cache.ts";
 import type { MetadataChange } from "../../client/generated/types.ts";
+import { isDenial } from "../../client/http/quorate-error.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { changeLine } from "../../client/sentences/changes.ts";
 import { explain } from "../../host/output/explain.ts";
@@ -18,7 +19,9 @@ interface WatchOptions {
 
 /** Runs until a signal stops it. Throws when it gets no first image, and when its token or permission is revoked. */
 export async function printWatch(client: QuorateClient, options: WatchOptions): Promise<void> {
-  const cache = new MetadataCache(client, { brokerId: options.broker, topics: options.topics });
+  const denied = new AbortController();
+  const { broker: brokerId, topics } = options;
+  const cache = new MetadataCache(client, { brokerId, topics, signal: denied.signal });
   let isHidden = options.changesOnly;
   cache.onChange(({ offset, changes }) => {
     for (const { before, after } of isHidden ? [] : changes) {
@@ -29,7 +32,8 @@ export async function printWatch(client: QuorateClient, options: WatchOptions): 
     isHidden = false;
   });
   cache.onError((error) => {
-    if (!isDenial(error)) note(`${explain(error)} Reconnecting.`);
+    if (isDenial(error)) denied.abort(error);
+    else note(`${explain(error)} Reconnecting.`);
   });
   try {
     await Promise.race([

@@ -420,7 +420,9 @@ export class BrokersEndpoints extends Area {
 
   /**
    * Send a broker heartbeat. Send one every two seconds. A broker without a heartbeat for
-   * broker.session.timeout.ms (default: 9000) is fenced.
+   * broker.session.timeout.ms (default: 9000) is fenced. With updates, the response waits for
+   * the next changes, so send the next heartbeat at once. The heartbeat counts even if that
+   * read is refused.
    * @returns The state of the broker.
    */
   heartbeat(

@@ -2,8 +2,13 @@
 
 import { type ImageItem, imageLines } from "../calls/image-lines.ts";
 import { followLog } from "../calls/log-feed.ts";
-import { type MetadataUpdate, watchMetadata } from "../calls/watch.ts";
-import type { KafkaMetadataRecordList, LogRecord, LogRecordType } from "../generated/types.ts";
+import { type MetadataUpdate, RESPONSE_MS, type ReadUpdates, Watch } from "../calls/watch.ts";
+import type {
+  KafkaMetadataRecordList,
+  LogRecord,
+  LogRecordType,
+  MetadataUpdates,
+} from "../generated/types.ts";
 import { type ApiResponse, integerHeader } from "../http/api-response.ts";
 import type { CallOptions, ReadOptions } from "../http/call-options.ts";
 import type { RequestParts } from "../http/endpoint.ts";
@@ -68,6 +73,15 @@ export interface WatchOptions extends CallOptions, WatchFilter {
   readonly after?: string | number | undefined;
 }
 
+export interface UpdatesOptions extends CallOptions, WatchFilter {
+  /** That of the previous response with the same filter. Default: begin with an image. */
+  readonly position?: string | undefined;
+  /** How long to wait for a selected change; 30 s at most. */
+  readonly waitMs?: number | undefined;
+}
+
+const ONE_ATTEMPT = { maxTries: 1, tryTimeoutMs: RESPONSE_MS };
+
 export class LogArea extends LogEndpoints {
   /** Committed records. Continue at `next_offset`. */
   read<T extends LogRecordType = LogRecordType>(
@@ -130,14 +144,24 @@ export class LogArea extends LogEndpoints {
    * Yields the metadata and then the changes of each batch, until the signal aborts, which is no error. It reconnects and
    * throws as `feed` does. `MetadataCache` applies these updates to a copy.
    */
-  watch(options: WatchOptions = {}): AsyncGenerator<MetadataUpdate, void, undefined> {
-    const { brokerId, topics, after, signal } = options;
-    const query = { broker: brokerId, topics: topics?.join(",") };
-    const open = (id: string | null) => {
-      const headers = id === null ? {} : { "Last-Event-ID": id };
-      return this.calls.open("watchMetadata", { query, headers }, callOf(options));
-    };
-    return watchMetadata(open, after === undefined ? null : String(after), signal);
+  async *watch(options: WatchOptions = {}): AsyncGenerator<MetadataUpdate, void, undefined> {
+    const { after, signal } = options;
+    const read: ReadUpdates = async (request) =>
+      (await this.updates({ ...options, ...request })).value;
+    const watch = new Watch(read, after?.toString());
+    while (!signal?.aborted) yield* await watch.next(signal);
+  }
+
+  /** One read of a watch: the next part of the image, or the next changes. A read with `waitMs` is not retried. */
+  updates(options: UpdatesOptions = {}): Promise<ApiResponse<MetadataUpdates>> {
+    const { brokerId, topics, position, waitMs = 0 } = options;
+    const query = { broker: brokerId, topics: topics?.join(","), position, wait_ms: waitMs };
+    const attempts = waitMs > 0 ? ONE_ATTEMPT : { maxTries: Number.POSITIVE_INFINITY };
+    return this.calls.download(
+      "readUpdates",
+      { query, waitMs },
+      { ...callOf(options), ...attempts },
+    );
   }
 
   /** The complete metadata at one offset, which the first line contains. Throws when the stream is incomplete. */

@@ -4,12 +4,14 @@ import type { BrokersArea } from "../areas/brokers.ts";
 import type { ClusterArea } from "../areas/cluster.ts";
 import type { LogArea } from "../areas/log.ts";
 import { type CacheChange, MetadataCache } from "../cache/metadata-cache.ts";
-import type { KafkaBrokerHeartbeat, RegisterBrokerRequest } from "../generated/types.ts";
+import type { RegisterBrokerRequest, SendHeartbeatRequest } from "../generated/types.ts";
+import { MAX_TIMER_MS } from "../http/abort-timer.ts";
 import { sleep } from "../http/backoff.ts";
 import { isLostHistory } from "../http/quorate-error.ts";
+import { Heartbeats } from "./heartbeats.ts";
 import { type Replica, type ReplicaId, type ReplicaListener, Replicas } from "./replicas.ts";
-import { RequestLoop } from "./request-loop.ts";
-import { aheadError, isFinal, isTemporary } from "./session-errors.ts";
+import { POLL_MS, RequestLoop } from "./request-loop.ts";
+import { aheadError, canSucceedLater, isFinal } from "./session-errors.ts";
 import { type IdentityStore, loadIdentity, type StoredIdentity } from "./stored-identity.ts";
 
 export type { IdentityStore, Replica, ReplicaId };
@@ -25,7 +27,7 @@ export interface BrokerSessionOptions extends ReplicaListener {
   onError(error: unknown): void;
   /** Keep it below a third of broker.session.timeout.ms. Default: 2 s. */
   readonly heartbeatIntervalMs?: number | undefined;
-  /** How long the registration and the controlled shutdown may each take. Default: 60 s. */
+  /** How long the start and the controlled shutdown may each take. Default: 60 s. */
   readonly timeoutMs?: number | undefined;
 }
 
@@ -36,8 +38,6 @@ type Client = {
 };
 
 const MAX_PARTITIONS_PER_REQUEST = 250;
-/** The pause while the session waits for the controller: for a registration, a shutdown, or after a refusal. */
-const POLL_MS = 200;
 const IDLE_MS = 60_000;
 const SHUT_DOWN = new Error("The broker session is shut down.");
 
@@ -48,19 +48,26 @@ export class BrokerSession {
   readonly #options: BrokerSessionOptions;
   /** Its reason is `SHUT_DOWN`, or the error that has ended the session. */
   readonly #ended = new AbortController();
-  readonly #heartbeats = new RequestLoop();
+  readonly #heartbeats: Heartbeats;
   readonly #changes = new RequestLoop();
-  readonly #heartbeatListeners = new Set<(state: KafkaBrokerHeartbeat) => void>();
   #identity: StoredIdentity | null = null;
   #replicas: Replicas | null = null;
   #brokerEpoch = -1;
+  /** Why the start has not finished, as far as a request has shown that. */
+  #lastError: unknown;
   #starting: Promise<void> | null = null;
   #stopping: Promise<void> | null = null;
 
   constructor(client: Client, options: BrokerSessionOptions) {
     this.#client = client;
     this.#options = options;
-    this.cache = new MetadataCache(client, { brokerId: options.brokerId, keepsLostHistory: true });
+    this.#heartbeats = new Heartbeats(client, {
+      brokerId: options.brokerId,
+      intervalMs: options.heartbeatIntervalMs ?? 2000,
+      signal: this.#ended.signal,
+      request: () => this.#heartbeatRequest(),
+    });
+    this.cache = new MetadataCache(this.#heartbeats.read, { keepsLostHistory: true });
   }
 
   /** Identifies this process. A follower sends it with each fetch. -1 before the registration. */
@@ -70,19 +77,16 @@ export class BrokerSession {
 
   /**
    * Registers, reports the replicas, and resolves when the broker is unfenced. After a crash it first waits for the end of the
-   * previous session. Rejects if the data belongs to another broker, or if the registration is refused or times out.
+   * previous session. Rejects if the data belongs to another broker, if the registration is refused, or after `timeoutMs`.
    */
   start(): Promise<void> {
-    this.#starting ??= this.#start().catch((error: unknown) => {
-      this.#end(error);
-      throw error;
-    });
+    this.#starting ??= this.#startInTime();
     return this.#starting;
   }
 
   /**
    * Resolves when `shutDown` has finished. Rejects when the session is lost: another process has registered with this id, the
-   * broker was unregistered, its token is refused, or a listener has thrown. The program should then exit.
+   * broker was unregistered, or a listener has thrown. The program should then exit.
    */
   async ended(): Promise<void> {
     const { signal } = this.#ended;
@@ -137,14 +141,28 @@ export class BrokerSession {
     return this.#stopping;
   }
 
+  async #startInTime(): Promise<void> {
+    const late = new Error(`The broker was not unfenced within ${this.#timeoutMs} ms.`);
+    const timer = setTimeout(() => this.#end(this.#lastError ?? late), this.#timeoutMs);
+    try {
+      await this.#start();
+    } catch (error) {
+      this.#end(error);
+      throw this.#ended.signal.reason;
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
   async #start(): Promise<void> {
     const { signal } = this.#ended;
     const { brokerId, store } = this.#options;
-    const clusterId = await this.#client.cluster.id({ signal });
+    const clusterId = await this.#retrying(() => this.#client.cluster.id({ signal }));
     this.#identity = await loadIdentity(store, { clusterId, brokerId });
     const stored = (await this.#options.storedReplicas?.()) ?? [];
     const { broker_epoch: epoch, log_dirs: directories } = await this.#register(this.#identity);
     this.#brokerEpoch = epoch;
+    this.#lastError = undefined;
     const onError = (error: unknown) => this.#onError(error);
     this.cache.onError((error) => onError(isLostHistory(error) ? aheadError(error) : error));
     await this.cache.start();
@@ -156,8 +174,8 @@ export class BrokerSession {
     this.cache.onChange((change) => this.#onChange(replicas, change));
     const onRequestError = (error: unknown) => this.#onRequestError(error);
     void this.#changes.run(signal, () => this.#sendChanges(replicas), onRequestError);
-    void this.#heartbeats.run(signal, () => this.#sendHeartbeat(), onRequestError);
-    await this.#heartbeatWith((state) => !state.is_fenced, Number.POSITIVE_INFINITY);
+    this.#heartbeats.start(onRequestError);
+    await this.#heartbeats.responseWith((state) => !state.is_fenced, this.#timeoutMs);
     signal.throwIfAborted();
   }
 
@@ -172,12 +190,18 @@ export class BrokerSession {
       log_dirs: [directoryId],
       previous_broker_epoch: cleanEpoch,
     };
-    const deadlineMs = performance.now() + this.#timeoutMs;
+    return (await this.#retrying(() => this.#client.brokers.register(request, { signal }))).value;
+  }
+
+  /** Repeats a request until the deadline of the start ends the session. */
+  async #retrying<T>(send: () => Promise<T>): Promise<T> {
+    const { signal } = this.#ended;
     for (let tries = 1; ; tries += 1) {
       try {
-        return (await this.#client.brokers.register(request, { signal })).value;
+        return await send();
       } catch (error) {
-        if (!isTemporary(error) || performance.now() >= deadlineMs) throw error;
+        if (signal.aborted || !canSucceedLater(error)) throw error;
+        this.#lastError = error;
         if (tries === 1) this.#options.onError(error);
         await sleep(5 * POLL_MS, signal);
       }
@@ -199,27 +223,16 @@ export class BrokerSession {
       this.#end(error);
     }
     if (replicas.unassigned.size > 0) this.#changes.wake();
-    // A controlled shutdown waits until all brokers have reported the new leaders.
-    const isAwaited = this.cache
-      .brokers()
-      .some((one) => one.is_in_controlled_shutdown && !one.is_fenced);
-    if (isAwaited) this.#heartbeats.wake();
   }
 
-  async #sendHeartbeat(): Promise<number> {
-    const { brokerId, heartbeatIntervalMs = 2000 } = this.#options;
-    const request = {
+  #heartbeatRequest(): SendHeartbeatRequest {
+    return {
       broker_epoch: this.#brokerEpoch,
       current_metadata_offset: this.cache.offset,
       want_shut_down: this.#stopping !== null,
       // The other brokers are probably ahead too, and would never confirm the new leaders.
       want_fence: this.#stopping !== null && this.cache.isAhead,
     };
-    // A lost request must leave time for another one within the session.
-    const options = { signal: this.#ended.signal, timeoutMs: Math.max(heartbeatIntervalMs, 3000) };
-    const { value: state } = await this.#client.brokers.heartbeat(brokerId, request, options);
-    for (const listener of this.#heartbeatListeners) listener(state);
-    return state.waiting_for === null ? heartbeatIntervalMs : POLL_MS;
   }
 
   /** Sends one request with ISR changes and one with directory assignments, as far as there are any. */
@@ -255,7 +268,7 @@ export class BrokerSession {
   async #shutDown(flush: () => void | Promise<void>): Promise<void> {
     if (this.#replicas !== null) {
       this.#heartbeats.wake();
-      const isAgreed = await this.#heartbeatWith(
+      const isAgreed = await this.#heartbeats.responseWith(
         (state) => state.should_shut_down,
         this.#timeoutMs,
       );
@@ -268,17 +281,6 @@ export class BrokerSession {
     await this.#options.store.write(
       JSON.stringify({ ...this.#identity, cleanEpoch: this.#brokerEpoch }),
     );
-  }
-
-  /** Waits for the response to a heartbeat. Returns false if the time passes or the session ends before. */
-  async #heartbeatWith(test: (state: KafkaBrokerHeartbeat) => boolean, timeoutMs: number) {
-    const found = new AbortController();
-    const listener = (state: KafkaBrokerHeartbeat) => test(state) && found.abort();
-    this.#heartbeatListeners.add(listener);
-    const signal = AbortSignal.any([found.signal, this.#ended.signal]);
-    await sleep(Math.min(timeoutMs, 2 ** 31 - 1), signal);
-    this.#heartbeatListeners.delete(listener);
-    return found.signal.aborted;
   }
 
   #propose(...args: Parameters<Replicas["propose"]>): boolean {
@@ -294,6 +296,7 @@ export class BrokerSession {
   }
 
   #onError(error: unknown): void {
+    this.#lastError = error;
     if (isFinal(error)) this.#end(error);
     else this.#options.onError(error);
   }
@@ -305,7 +308,7 @@ export class BrokerSession {
   }
 
   get #timeoutMs(): number {
-    return this.#options.timeoutMs ?? 60_000;
+    return Math.min(this.#options.timeoutMs ?? 60_000, MAX_TIMER_MS);
   }
 }
 

@@ -1,22 +1,22 @@
 /** What the errors of its requests mean for a broker session. */
 
-import { isDenial } from "../cache/metadata-cache.ts";
-import { QuorateError } from "../http/quorate-error.ts";
+import { isTemporary, QuorateError } from "../http/quorate-error.ts";
 
 const STALE_BROKER_EPOCH = 40903;
 const DUPLICATE_REGISTRATION = 40904;
 
-/** Whether a refused registration can succeed later. */
-export function isTemporary(error: unknown): boolean {
+/** Whether a request of the start can succeed later. A refusal without a code comes from a proxy. */
+export function canSucceedLater(error: unknown): boolean {
   if (!(error instanceof QuorateError)) return false;
   const { status, errorCode } = error;
-  return errorCode === DUPLICATE_REGISTRATION || status === null || status === 429 || status >= 500;
+  const isOfProxy = errorCode === null && (status === 401 || status === 403);
+  return errorCode === DUPLICATE_REGISTRATION || isOfProxy || isTemporary(error);
 }
 
 /** An error that is not from a request comes from a listener of the program. */
 export function isFinal(error: unknown): boolean {
   if (!(error instanceof QuorateError)) return true;
-  return error.errorCode === STALE_BROKER_EPOCH || isDenial(error);
+  return error.errorCode === STALE_BROKER_EPOCH;
 }
 
 /** Adds to the refusal of a broker's watch what its operator has to know. */

@@ -1,6 +1,8 @@
 /** Calls endpoints for the areas of the client: adds the cluster id, idempotency key and offsets, and parses responses. */
 
+import type { AbortTimer } from "../http/abort-timer.ts";
 import { type ApiResponse, mapValue } from "../http/api-response.ts";
+import { slowText } from "../http/body.ts";
 import type {
   CallOptions,
   ConditionalReadOptions,
@@ -17,6 +19,7 @@ import { Listing } from "./listing.ts";
 
 type EndpointOptions = ConditionalReadOptions & ConditionalWriteOptions;
 
+const SILENCE_MS = 10_000;
 const KEY_BYTES = 16;
 /** A quorum with Apache controllers refuses idempotency keys. */
 const KEY_UNSUPPORTED = 42202;
@@ -49,7 +52,20 @@ export class Calls {
     input: RequestParts = {},
     options: EndpointOptions = {},
   ): Promise<ApiResponse<Responses[I]>> {
-    return this.#call(id, input, { options, take: jsonOf<Responses[I]> });
+    const take = async (response: Response) =>
+      jsonOf<Responses[I]>(await response.text(), response);
+    return this.#call(id, input, { options, take });
+  }
+
+  /** Like `call`, but no timeout ends a response while it makes progress. */
+  download<I extends EndpointId>(
+    id: I,
+    input: RequestParts,
+    options: CallOptions,
+  ): Promise<ApiResponse<Responses[I]>> {
+    const take = async (response: Response, timer: AbortTimer) =>
+      jsonOf<Responses[I]>(await slowText(response, timer, SILENCE_MS), response);
+    return this.#call(id, input, { options, take });
   }
 
   text(id: EndpointId, input: RequestParts, options: CallOptions): Promise<ApiResponse<string>> {
@@ -118,7 +134,10 @@ export class Calls {
   async #call<T>(
     id: EndpointId,
     input: RequestParts,
-    { options, take }: { options: EndpointOptions; take: (response: Response) => Promise<T> },
+    {
+      options,
+      take,
+    }: { options: EndpointOptions; take: (response: Response, timer: AbortTimer) => Promise<T> },
   ): Promise<ApiResponse<T>> {
     const endpoint = endpointOf(id);
     const full = await this.#complete(id, input, options);
@@ -179,8 +198,7 @@ export class Calls {
 }
 
 /** Parses a JSON body; null when it is empty. */
-async function jsonOf<T>(response: Response): Promise<T> {
-  const text = await response.text();
+function jsonOf<T>(text: string, response: Response): T {
   if (text === "") return null as T;
   try {
     return JSON.parse(text) as T;

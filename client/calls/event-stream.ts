@@ -72,7 +72,7 @@ export async function* eventsOf(
   }
 }
 
-/** A gateway that is cut off from the quorum keeps its stream open and sends only comments, so the stream itself never fails. */
+/** Leaves a gateway that is frozen or cut off from the quorum sooner than its stream fails. */
 async function endWhenSuperseded(
   { timer, isSuperseded }: OpenResponse,
   progress: { events: number },

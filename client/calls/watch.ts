@@ -1,9 +1,8 @@
-/** Watches the metadata over several event streams: when one ends or breaks, the next one continues after the last COMMIT. */
+/** Follows the metadata with finite reads, and joins their events to complete updates. */
 
-import type { WatchEvent } from "../generated/types.ts";
+import type { MetadataUpdates, WatchEvent } from "../generated/types.ts";
 import { backoffMs, sleep } from "../http/backoff.ts";
-import type { OpenResponse } from "../http/transport.ts";
-import { eventsOf, jsonIn, openOrEnd } from "./event-stream.ts";
+import { isLostHistory, isTemporary } from "../http/quorate-error.ts";
 
 type ItemEvent = Exclude<WatchEvent, { readonly type: "IMAGE" | "COMMIT" }>;
 
@@ -19,42 +18,91 @@ export interface MetadataUpdate {
   readonly events: readonly ItemEvent[];
 }
 
-/** Yields complete updates until the signal aborts. `open` opens a stream after an event id. Throws when it fails. */
-export async function* watchMetadata(
-  open: (lastEventId: string | null) => Promise<OpenResponse>,
-  after: string | null,
-  signal: AbortSignal | undefined,
-): AsyncGenerator<MetadataUpdate, void, undefined> {
-  const reconnection = { pauseMs: 0 };
-  let lastEventId = after;
-  for (let tries = 1; !signal?.aborted; tries += 1) {
-    const stream = await openOrEnd(() => open(lastEventId), signal);
-    if (stream === null) return;
-    for await (const update of updatesOf(stream, reconnection)) {
-      lastEventId = update.id;
-      tries = 1;
-      yield update;
-    }
-    await sleep(Math.max(reconnection.pauseMs, backoffMs(tries)), signal);
-  }
-}
+/** One read. With a `waitMs` it makes a single attempt, because the next read has to confirm the copy without waiting. */
+export type ReadUpdates = (request: {
+  readonly position: string | undefined;
+  readonly waitMs: number;
+  readonly signal: AbortSignal | undefined;
+}) => Promise<MetadataUpdates>;
 
-/** Drops the events after the last COMMIT of the stream. */
-async function* updatesOf(
-  stream: OpenResponse,
-  reconnection: { pauseMs: number },
-): AsyncGenerator<MetadataUpdate, void, undefined> {
-  let pending = { isImage: false, events: [] as ItemEvent[] };
-  for await (const received of eventsOf(stream, reconnection)) {
-    for (const { id, data } of received) {
-      if (data === null) continue;
-      const event = jsonIn(data) as WatchEvent;
-      if (event.type === "IMAGE") pending = { isImage: true, events: [] };
-      else if (event.type !== "COMMIT") pending.events.push(event);
+/** The age from which a copy counts as stale: a little less than the default of broker.session.timeout.ms. */
+export const STALE_MS = 8500;
+/** The time for the response to a read, in addition to its wait. */
+export const RESPONSE_MS = 3000;
+
+export class Watch {
+  readonly #read: ReadUpdates;
+  #position: string | undefined;
+  /** The position of the last COMMIT. */
+  #committedPosition: string | undefined;
+  #pending = { isImage: false, events: [] as ItemEvent[] };
+  #mayWait = false;
+  #failures = 0;
+  /** The updates so far have every change from before this time of `performance.now()`. */
+  currentAtMs = Number.NEGATIVE_INFINITY;
+
+  /** Without a position, the watch begins with an image. */
+  constructor(read: ReadUpdates, position?: string) {
+    this.#read = read;
+    this.#position = position;
+    this.#committedPosition = position;
+  }
+
+  /** Whether the current or next read waits for a change. */
+  get isWaiting(): boolean {
+    return this.#mayWait;
+  }
+
+  /** Makes one read, and returns the updates that it completes; none if the signal aborts. It can be called again after an error. */
+  async next(signal: AbortSignal | undefined): Promise<MetadataUpdate[]> {
+    const position = this.#position;
+    const sentMs = performance.now();
+    // In whole seconds, because only equal reads share their call to the controller.
+    const seconds = Math.floor((this.currentAtMs + STALE_MS - RESPONSE_MS - sentMs) / 1000);
+    const waitMs = this.#mayWait ? 1000 * Math.max(seconds, 1) : 0;
+    let part: MetadataUpdates;
+    try {
+      part = await this.#read({ position, waitMs, signal });
+    } catch (error) {
+      this.#mayWait = false;
+      if (!signal?.aborted) await this.#onFailure(error, waitMs, signal);
+      return [];
+    }
+    this.#position = part.position;
+    this.#mayWait = !part.has_more;
+    if (waitMs > 0) this.#failures = 0;
+    // The response may have been held up on its way, so its arrival proves nothing.
+    const waitedMs = part.events.every(({ type }) => type === "COMMIT") ? waitMs : 0;
+    if (!part.has_more) this.currentAtMs = Math.min(sentMs + waitedMs, performance.now());
+    else if (part.position === position) await this.#backOff(0, signal);
+    return this.#updatesOf(part.events);
+  }
+
+  /** Throws an error that the caller has to know. */
+  async #onFailure(error: unknown, waitMs: number, signal: AbortSignal | undefined) {
+    if (waitMs > 0 && isTemporary(error)) return this.#backOff(error.retryAfterMs ?? 0, signal);
+    if (!isLostHistory(error) || this.#position === this.#committedPosition) throw error;
+    // Perhaps only the events after the last COMMIT are lost.
+    this.#position = this.#committedPosition;
+    this.#pending = { isImage: false, events: [] };
+  }
+
+  #backOff(minMs: number, signal: AbortSignal | undefined): Promise<void> {
+    this.#failures += 1;
+    return sleep(Math.max(backoffMs(this.#failures), minMs), signal);
+  }
+
+  #updatesOf(events: readonly WatchEvent[]): MetadataUpdate[] {
+    const updates: MetadataUpdate[] = [];
+    for (const event of events) {
+      if (event.type === "IMAGE") this.#pending = { isImage: true, events: [] };
+      else if (event.type !== "COMMIT") this.#pending.events.push(event);
       else {
-        yield { offset: event.offset, id: id ?? String(event.offset), ...pending };
-        pending = { isImage: false, events: [] };
+        updates.push({ offset: event.offset, id: event.position, ...this.#pending });
+        this.#pending = { isImage: false, events: [] };
+        this.#committedPosition = event.position;
       }
     }
+    return updates;
   }
 }

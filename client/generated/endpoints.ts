@@ -27,6 +27,7 @@ export interface Responses {
   readRawLog: string;
   followLog: string;
   getImage: string;
+  readUpdates: types.MetadataUpdates;
   watchMetadata: string;
   findLogBatch: types.KafkaLogBatch;
   getLogTimeline: types.KafkaLogTimeline;
@@ -213,6 +214,7 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
   readRawLog: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/log/raw" },
   followLog: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/log/feed" },
   getImage: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/image", takesOffset: true },
+  readUpdates: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/updates" },
   watchMetadata: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/watch" },
   findLogBatch: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/log/batch" },
   getLogTimeline: { method: "GET", path: "/kafka/v3/clusters/{cluster_id}/log/timeline" },

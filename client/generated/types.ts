@@ -634,6 +634,17 @@ export interface KafkaBrokerHeartbeat {
    * nothing is pending.
    */
   readonly waiting_for: HeartbeatWait | null;
+  /** The next events, if the request has asked for them. */
+  readonly updates?:
+    | {
+        /** The position for the next read. It needs no escaping in a URL. */
+        readonly position: string;
+        /** False if the copy is current with these events. */
+        readonly has_more: boolean;
+        /** The next events, in order. */
+        readonly events: readonly WatchEvent[];
+      }
+    | undefined;
 }
 
 export interface KafkaIsrChangeResultList {
@@ -2030,6 +2041,15 @@ export type WatchEvent =
   | WatchEventDeleted
   | WatchEventCommit;
 
+export interface MetadataUpdates {
+  /** The position for the next read. It needs no escaping in a URL. */
+  readonly position: string;
+  /** False if the copy is current with these events. */
+  readonly has_more: boolean;
+  /** The next events, in order. */
+  readonly events: readonly WatchEvent[];
+}
+
 export interface KafkaLogBatch {
   /** The type of this object. */
   readonly kind: "KafkaLogBatch";
@@ -2606,6 +2626,8 @@ export interface WatchEventImage {
   readonly offset: number;
   /** The leader epoch of the quorum at this offset. */
   readonly epoch: number;
+  /** Where a read continues after this event. */
+  readonly position: string;
 }
 
 export interface WatchEventDeleted {
@@ -2620,6 +2642,8 @@ export interface WatchEventCommit {
   readonly type: "COMMIT";
   /** The copy is complete up to this offset, inclusive. */
   readonly offset: number;
+  /** Where a read continues after this event. */
+  readonly position: string;
 }
 
 export type NullableMetadataItem =
@@ -2859,7 +2883,9 @@ export interface RegisterBrokerRequest {
 
 /**
  * The request body of sendHeartbeat ("Send a broker heartbeat"). Send one every two seconds.
- * A broker without a heartbeat for broker.session.timeout.ms (default: 9000) is fenced.
+ * A broker without a heartbeat for broker.session.timeout.ms (default: 9000) is fenced. With
+ * updates, the response waits for the next changes, so send the next heartbeat at once. The
+ * heartbeat counts even if that read is refused.
  */
 export interface SendHeartbeatRequest {
   /** The broker_epoch from the registration of this process. */
@@ -2880,6 +2906,18 @@ export interface SendHeartbeatRequest {
   readonly offline_log_dirs?: readonly string[] | null | undefined;
   /** The directories that get no new replicas (KIP-1066). Default: unchanged. */
   readonly cordoned_log_dirs?: readonly string[] | null | undefined;
+  /** Asks for the next events of GET updates with this broker as the filter. */
+  readonly updates?:
+    | {
+        /**
+         * The position of the previous response with the same filter, or the offset of a copy.
+         * Without one, the events begin with an image.
+         */
+        readonly position?: string | null | undefined;
+        /** The ms to wait for a change. Use the interval of the heartbeats. Default: 2000. */
+        readonly wait_ms?: number | undefined;
+      }
+    | undefined;
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Reads a response body as a stream. */
 
-import { abortable } from "./abort-timer.ts";
+import { type AbortTimer, abortable } from "./abort-timer.ts";
 import type { OpenResponse } from "./transport.ts";
 
 /** Yields the chunks of a body. Throws when the connection fails, and when no bytes arrive for `silenceMs`. */
@@ -25,4 +25,17 @@ export async function* chunksOf(
     // Fails when the abort of the request has already closed the body.
     await reader.cancel().catch(() => undefined);
   }
+}
+
+/** Reads a whole body, for as long as bytes arrive at least every `silenceMs`. */
+export async function slowText(
+  response: Response,
+  timer: AbortTimer,
+  silenceMs: number,
+): Promise<string> {
+  const decoder = new TextDecoder();
+  let text = "";
+  for await (const chunk of chunksOf({ response, timer, isSuperseded: null }, silenceMs))
+    text += decoder.decode(chunk, { stream: true });
+  return text + decoder.decode();
 }

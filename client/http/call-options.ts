@@ -7,6 +7,8 @@ export interface CallOptions {
   readonly timeoutMs?: number | undefined;
   /** The time for one attempt of this call. Default: `tryTimeoutMs` of the client. */
   readonly tryTimeoutMs?: number | undefined;
+  /** The maximum number of attempts of this call. Default: `maxTries` of the client. */
+  readonly maxTries?: number | undefined;
 }
 
 /** Options of reads at an offset. Without them a read is linearizable. */

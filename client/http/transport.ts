@@ -89,12 +89,12 @@ export class Transport {
     endpoint: Endpoint,
     input: RequestParts,
     options: CallOptions,
-    take: (response: Response) => Promise<T>,
+    take: (response: Response, timer: AbortTimer) => Promise<T>,
   ): Promise<ApiResponse<T>> {
     const request = this.#request(endpoint, input);
     return this.#withRetries(request, options, async ({ response, timer }) => {
       try {
-        return apiResponseOf(response, await take(response));
+        return apiResponseOf(response, await take(response, timer));
       } finally {
         timer.end();
       }
@@ -130,7 +130,7 @@ export class Transport {
       isLost = error.isOutcomeUnknown;
       const delayMs = Math.max(backoffMs(tries), error.retryAfterMs ?? 0);
       const isLate = performance.now() + delayMs >= deadlineMs;
-      const isLast = tries >= request.maxTries || isLate;
+      const isLast = tries >= (options.maxTries ?? request.maxTries) || isLate;
       if (isLast || !outcome.canRetry) throw error;
       await sleep(delayMs, signal);
     }

@@ -58,6 +58,20 @@ export function isChange(request: ApiRequest): boolean {
   return callEntryOf(request).isChange === true;
 }
 
+/** How long a controller may hold a request until it has something to reply. */
+export function maxWaitMsOf(request: ApiRequest): number {
+  if (request.kind === "write") return request.watch?.maxWaitMs ?? 0;
+  return "maxWaitMs" in request ? request.maxWaitMs : 0;
+}
+
+/** The request with what is left of its wait. */
+export function afterWaiting(request: ApiRequest, waitedMs: number): ApiRequest {
+  const maxWaitMs = Math.floor(maxWaitMsOf(request) - waitedMs);
+  if (request.kind === "write" && request.watch !== undefined)
+    return { ...request, watch: { ...request.watch, maxWaitMs } };
+  return "maxWaitMs" in request ? { ...request, maxWaitMs } : request;
+}
+
 /** A request from the gateway of another process. The parser omits unknown fields, and can throw errors other than a ValiError. */
 export const RELAYED_REQUEST = v.pipe(
   inputOfAny<ApiRequest>("kind", CALLS),

@@ -76,6 +76,11 @@ export const SIZE = {
   /** The tables of one plan for moving replicas, enough for a million partitions with three replicas. A larger plan fails with `POLICY_VIOLATION`. */
   planBytes: 24 * 1024 * 1024,
 
+  /** The events in one response to a watcher that is behind. It can have one item more. The rest follows in the next response. */
+  watchPartBytes: 256 * 1024,
+  /** The same for a watcher that was current, and for a heartbeat. */
+  smallWatchPartBytes: 32 * 1024,
+
   /** The URL of an HTTP request. A longer one gets 414. */
   httpUrlBytes: 8 * 1024,
   /** The body of an HTTP request. A larger one gets 413. */
@@ -92,14 +97,16 @@ export const WORK = {
   readBacklogMs: 2000,
   /** The total work for one change or one Kafka read, in the same units: about ten seconds. A request that needs more fails with `POLICY_VIOLATION`, and changes nothing. */
   requestUnits: 1_250_000,
-  /** Watches, feeds and long polls that wait at one controller, of which one principal can have three quarters. A further one gets 429, and a stream reconnects after 10 s. */
+  /** Watches, feeds and long polls that wait at one controller, of which one principal can have three quarters, or about 1,000 within `parkedReadBytes`. A further one gets 429, and a stream reconnects after 10 s. */
   waitingLogReads: 1536,
+  /** The same for brokers that wait for their own metadata. Other clients cannot take these places. */
+  waitingBrokerReads: 2048,
 
   /** Concurrent changes that the gateway of `quorate controller` sends to one controller. Reads have a limit of the same size, of which each read takes several places. Further calls wait. */
   gatewayCalls: 64,
   /** Concurrent calls of that gateway with access tokens that are not verified yet. Further calls wait, and client addresses take turns. */
   gatewayUnverifiedCalls: 8,
-  /** Reads of that gateway that wait at one controller for new records (long polls). Further ones return within a second. */
+  /** Reads of the log by that gateway that wait at one controller for new records (long polls). Further ones return within a second. */
   gatewayPolls: 128,
   /** How long an HTTP request waits for its turn at a limit of the gateway. Then it gets 429 or 503. */
   gatewayWaitMs: 5000,

@@ -106,13 +106,12 @@ export class RandomChanges {
 }
 
 /** The same response, whose body breaks inside one of its first chunks. `beforeRead` can hold up the client. */
-export function breaking(response: Response, random: Prng, beforeRead = async () => {}): Response {
+export function breaking(response: Response, random: Prng): Response {
   if (!response.ok) return response;
   const reader = (response.body as ReadableStream<Uint8Array>).getReader();
   let isBroken = false;
   const source: UnderlyingSource<Uint8Array> = {
     async pull(controller) {
-      await beforeRead();
       if (isBroken)
         return reader.cancel().then(() => controller.error(new TypeError("terminated")));
       const { done, value } = await reader.read();

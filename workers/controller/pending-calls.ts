@@ -1,18 +1,23 @@
 // The calls of the gateway and of peers that wait for a response of the node, by id.
 
+import { WORK } from "../../src/limits/limits.ts";
 import type { Resolvers } from "./peer-transport.ts";
 
 // Longer than any long poll. Without this limit, a call to which the node never responds would occupy memory forever.
 const MAX_CALL_MS = 120_000;
+/** As many as the node lets wait. They must not keep out the calls that have work. */
+const MAX_POLLS = WORK.waitingLogReads + WORK.waitingBrokerReads;
 
 interface PendingCall {
   readonly startedMs: number;
   readonly resolvers: Resolvers<unknown>;
+  readonly isPoll: boolean;
 }
 
 export class PendingCalls {
   /** In order of arrival. */
   readonly #calls = new Map<number, PendingCall>();
+  #polls = 0;
   #nextId = 1;
   #closeReason: string | null = null;
 
@@ -20,25 +25,27 @@ export class PendingCalls {
     return this.#calls.size === 0;
   }
 
-  /** Throws when `count` more calls would exceed `maxPending`, and after `close`. */
+  /** Throws when `count` more calls would exceed `maxPending`, and after `close`. Up to `MAX_POLLS` polls do not count. */
   requireCapacity(count: number, maxPending: number, nowMs: number): void {
     if (this.#closeReason !== null) throw new Error(`Cannot handle call: ${this.#closeReason}`);
     this.#reject(nowMs - MAX_CALL_MS, `no response in ${MAX_CALL_MS} ms`);
-    if (this.#calls.size + count > maxPending) {
+    if (this.#calls.size - Math.min(this.#polls, MAX_POLLS) + count > maxPending) {
       throw new Error(`Cannot handle call: ${this.#calls.size} are pending`);
     }
   }
 
-  /** Returns the id of the call. */
-  add(resolvers: Resolvers<unknown>, nowMs: number): number {
+  /** Returns the id of the call. A poll may wait for a change. */
+  add(resolvers: Resolvers<unknown>, nowMs: number, isPoll: boolean): number {
     const callId = this.#nextId++;
-    this.#calls.set(callId, { startedMs: nowMs, resolvers });
+    this.#calls.set(callId, { startedMs: nowMs, resolvers, isPoll });
+    if (isPoll) this.#polls += 1;
     return callId;
   }
 
   resolve(callId: number, value: unknown): void {
     const call = this.#calls.get(callId);
     this.#calls.delete(callId);
+    if (call?.isPoll) this.#polls -= 1;
     call?.resolvers.resolve(value);
   }
 
@@ -52,6 +59,7 @@ export class PendingCalls {
     for (const [callId, call] of this.#calls) {
       if (call.startedMs > startedUntilMs) return;
       this.#calls.delete(callId);
+      if (call.isPoll) this.#polls -= 1;
       call.resolvers.reject(new Error(`Cannot handle call: ${reason}`));
     }
   }

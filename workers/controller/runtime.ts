@@ -5,7 +5,7 @@
 import { DamageError } from "../../src/base/damage-error.ts";
 import type { FaultReport, TimerReport } from "../../src/controller/api/faults.ts";
 import type { ParkedState } from "../../src/controller/api/parked.ts";
-import type { ApiReply, ApiRequest } from "../../src/controller/call-table.ts";
+import { type ApiReply, type ApiRequest, maxWaitMsOf } from "../../src/controller/call-table.ts";
 import {
   type ControllerConfig,
   controllerConfig,
@@ -166,7 +166,7 @@ export class Runtime implements ConnectionHandler {
     const { promise, resolve, reject } = Promise.withResolvers<GatewayReply>();
     const isHeartbeat = (request as { api?: unknown } | null)?.api === "brokerHeartbeat";
     const maxPending = isHeartbeat ? MAX_PENDING_WITH_HEARTBEATS : MAX_PENDING_API_CALLS;
-    this.#call(event, maxPending, { resolve, reject });
+    this.#call(event, maxPending, { resolve, reject }, isPoll(request));
     const reply = (await promise) as FaultReport;
     return this.#withTimers(this.#faults.addTo(reply, Date.now()), request);
   }
@@ -177,7 +177,7 @@ export class Runtime implements ConnectionHandler {
     this.#calls.requireCapacity(requests.length, MAX_PENDING_API_CALLS, nowMs);
     const replies = requests.map((request) => {
       const { promise, resolve, reject } = Promise.withResolvers<GatewayReply>();
-      const callId = this.#calls.add({ resolve, reject }, nowMs);
+      const callId = this.#calls.add({ resolve, reject }, nowMs, isPoll(request));
       this.#urgent.push({ kind: "api", callId, request });
       return promise;
     });
@@ -280,10 +280,11 @@ export class Runtime implements ConnectionHandler {
     event: (callId: number) => NodeEvent,
     maxPending: number,
     resolvers: Resolvers<unknown>,
+    mayWait = false,
   ): void {
     const nowMs = this.#nowMs();
     this.#calls.requireCapacity(1, maxPending, nowMs);
-    this.#enqueue(event(this.#calls.add(resolvers, nowMs)), nowMs);
+    this.#enqueue(event(this.#calls.add(resolvers, nowMs, mayWait)), nowMs);
   }
 
   /**
@@ -448,4 +449,8 @@ export class Runtime implements ConnectionHandler {
     this.view = viewOf(this.#node.knownQuorum());
     learnVoters(this.view, this.#env);
   }
+}
+
+function isPoll(call: GatewayCall): boolean {
+  return typeof call === "object" && call !== null && maxWaitMsOf(call as ApiRequest) > 0;
 }

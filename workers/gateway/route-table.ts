@@ -14,6 +14,7 @@ import { electionRoutes } from "./routes/elections.ts";
 import { featureRoutes } from "./routes/features.ts";
 import { groupConfigRoutes } from "./routes/group-configs.ts";
 import { healthRoutes } from "./routes/health.ts";
+import { heartbeatRoutes } from "./routes/heartbeats.ts";
 import { historyRoutes } from "./routes/history.ts";
 import { logRoutes } from "./routes/log.ts";
 import { metricsRoutes } from "./routes/metrics.ts";
@@ -35,6 +36,7 @@ import { quotaRoutes } from "./routes/security/quotas.ts";
 import { scramRoutes } from "./routes/security/scram-users.ts";
 import { topicConfigRoutes } from "./routes/topic-configs.ts";
 import { topicRoutes } from "./routes/topics.ts";
+import { watchRoutes } from "./routes/watch.ts";
 import type { Route } from "./routing/route.ts";
 
 /** Without those that document the API. */
@@ -45,12 +47,14 @@ export const CLUSTER_ROUTES: readonly Route[] = [
   ...verificationRoutes,
   ...diagnosticsRoutes,
   ...logRoutes,
+  ...watchRoutes,
   ...historyRoutes,
   ...clusterHealthRoutes,
   ...restartRoutes,
   ...brokerConfigRoutes,
   ...brokerRoutes,
   ...brokerSessionRoutes,
+  ...heartbeatRoutes,
   ...brokerReplicaRoutes,
   ...topicConfigRoutes,
   ...groupConfigRoutes,

@@ -17,6 +17,7 @@ import type { ApiName } from "../../protocol/apis.ts";
 import type { OffsetAndEpoch } from "./offset-and-epoch.ts";
 import type { ClusterResult } from "./read-result.ts";
 import type { ResultJson } from "./result-json.ts";
+import type { WatchPart } from "./watch.ts";
 
 /** The changes that the gateway sends as Kafka requests, in their newest version. */
 export const WRITE_API = v.picklist([
@@ -96,8 +97,11 @@ export const LOG_FILTER = v.object({
 });
 export type LogFilter = v.InferOutput<typeof LOG_FILTER>;
 
-/** The reply to a `write`. `body` is the decoded response (`ResponseOf` of the API), which contains Kafka's error codes. */
-export interface WrittenReply extends OffsetAndEpoch {
+/**
+ * The reply to a `write`. `body` is the decoded response (`ResponseOf` of the API), which contains Kafka's error codes.
+ * An accepted heartbeat with a `watch` also gets its part.
+ */
+export interface WrittenReply extends OffsetAndEpoch, Partial<WatchPart> {
   readonly kind: "written";
   readonly api: ApiName;
   readonly body: unknown;

@@ -91,8 +91,8 @@ export class Following {
     const sinceMs = this.#sinceMs();
     const describedMs = (isOfQuorum ? this.#described?.timeMs : null) ?? Number.POSITIVE_INFINITY;
     return (result: Reply): void => {
-      // A read of the log gets the records that have arrived while it waited.
-      const fromMs = request.kind === "log" ? this.#sinceMs() : sinceMs;
+      // A read of the log or of a watch gets the records that have arrived while it waited.
+      const fromMs = ["log", "watch"].includes(request.kind) ? this.#sinceMs() : sinceMs;
       const { nowMs } = this.#parts.scheduler;
       reply({ ...result, stalenessMs: ageMs(fromMs && Math.min(fromMs, describedMs), nowMs) });
     };

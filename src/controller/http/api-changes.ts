@@ -1,19 +1,22 @@
 /** A change that the gateway sends as a Kafka request. The handlers that serve Kafka connections decide it. */
 
 import * as v from "valibot";
+import { ErrorCode } from "../../base/error-code.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { InputOf } from "../../limits/call-input.ts";
-import { APIS, type Api } from "../../protocol/apis.ts";
+import { APIS, type Api, type ResponseOf } from "../../protocol/apis.ts";
 import { withDefaults } from "../../protocol/codec.ts";
 import { BATCH_TOO_LARGE } from "../../state/model/decision.ts";
 import { PRECONDITION, WRITE_API, type WrittenReply } from "../api/api.ts";
 import { IDEMPOTENCY } from "../api/idempotency.ts";
+import { WATCH_START } from "../api/watch.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { KafkaApiRequest } from "../kafka/kafka-api-request.ts";
 import { isTooLarge } from "../kafka/request-size.ts";
 import { hasUnknownEnumValue } from "../kafka/unknown-enum-values.ts";
 import { replyToGateway } from "../quorum/responder.ts";
 import type { Heartbeat, Turn } from "../requests/request.ts";
+import type { ApiReads } from "./api-reads.ts";
 import { CHANGE_SENDER, gatewayCall, type Send } from "./call-entry.ts";
 import { activeOf, type ChangeParts, gatewayResponder } from "./gateway-change.ts";
 import { replayStoredResponse } from "./idempotent-changes.ts";
@@ -26,8 +29,14 @@ const WRITE_INPUT = {
   body: v.unknown(),
   precondition: v.optional(PRECONDITION),
   idempotency: v.optional(IDEMPOTENCY),
+  /** Only for a heartbeat: the read of its broker's watch, which follows it. */
+  watch: v.optional(v.object(WATCH_START)),
 };
 type Write = InputOf<typeof WRITE_INPUT>;
+type WriteParts = ChangeParts & { readonly reads: ApiReads };
+
+/** The longest wait of a broker that needs a further heartbeat to be unfenced or to shut down. */
+const PENDING_WAIT_MS = 200;
 
 export const writeCalls = {
   write: gatewayCall({
@@ -40,10 +49,31 @@ export const writeCalls = {
     servedBy: "leader",
     isChange: true,
     provesToken: true,
-    execute: (parts: ChangeParts, write, reply: Send<WrittenReply>) =>
-      parts.dispatcher.submit(new WriteRequest(parts, write, reply)),
+    execute: (parts: WriteParts, write, reply: Send<WrittenReply>) =>
+      parts.dispatcher.submit(new WriteRequest(parts, write, withWatch(parts, write, reply))),
   }),
 };
+
+/** Adds the next events of the broker to the reply to an accepted heartbeat. A refusal of that read replaces the reply. */
+function withWatch(parts: WriteParts, write: Write, reply: Send<WrittenReply>): Send<WrittenReply> {
+  const { api, sender, watch } = write;
+  if (watch === undefined || api !== "brokerHeartbeat") return reply;
+  const { brokerId, wantFence, wantShutDown } = write.body as Heartbeat;
+  return (written) => {
+    if (written.kind !== "written") return reply(written);
+    const { errorCode, isFenced } = written.body as ResponseOf<"brokerHeartbeat">;
+    if (errorCode !== ErrorCode.NONE) return reply(written);
+    const isPending = wantShutDown || isFenced !== Boolean(wantFence);
+    const maxWaitMs = isPending ? Math.min(watch.maxWaitMs, PENDING_WAIT_MS) : watch.maxWaitMs;
+    const filter = { brokerId, topics: null };
+    const read = { ...watch, maxWaitMs, sender, filter, isOfHeartbeat: true } as const;
+    parts.reads.watches.read(read, parts.scheduler.nowMs, (watched) => {
+      if (watched.kind !== "watched") return reply(watched);
+      const { kind: _, ...part } = watched;
+      reply({ ...written, ...part });
+    });
+  };
+}
 
 /** Uses the newest version of its API. Adds what only HTTP has: idempotency keys and `If-Match`. */
 class WriteRequest extends KafkaApiRequest {

@@ -8,6 +8,7 @@ import { MessageTooLargeError } from "../../base/byte-writer.ts";
 import { ErrorCode, errorName } from "../../base/error-code.ts";
 import { isSteps, type Steps } from "../../base/steps.ts";
 import { flag, type InputOf, int8, shortText } from "../../limits/call-input.ts";
+import { WORK } from "../../limits/limits.ts";
 import { type MemoryBudget, requestMemoryBytes } from "../../limits/memory-budget.ts";
 import { MemoryPool } from "../../limits/memory-pool.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
@@ -50,6 +51,8 @@ import {
 } from "./read-table.ts";
 import { ResultCache } from "./result-cache.ts";
 import { stalledReply } from "./stalled-changes.ts";
+import { WaitingRoom } from "./waiting-room.ts";
+import { WatchReads } from "./watch-reads.ts";
 
 export const READ_INPUT = {
   sender: SENDER_OR_GATEWAY,
@@ -87,6 +90,11 @@ interface ParkedRead {
   readonly reply: Reply;
 }
 
+interface Reader {
+  readonly caller: Caller;
+  readonly read?: MetadataRead;
+}
+
 interface AuthorizedRead {
   readonly read: MetadataRead;
   readonly caller: Caller;
@@ -107,6 +115,7 @@ export interface ReadParts extends LogReadParts, QuorumParts {
 export class ApiReads {
   readonly #parts: ReadParts;
   readonly log: LogReads;
+  readonly watches: WatchReads;
   readonly minIsrGauge: MinIsrGauge;
   readonly #results = new ResultCache();
   readonly #allowedNames: AllowedNames;
@@ -119,7 +128,14 @@ export class ApiReads {
     this.#allowedNames = new AllowedNames(parts.settings, parts.metadata);
     this.#plans = new PlanCache(parts.budget);
     this.#parkedMemory = new MemoryPool(parts.memory.share("parkedReadBytes"));
-    this.log = new LogReads(parts, this.#parkedMemory);
+    const room = new WaitingRoom(WORK.waitingLogReads, this.#parkedMemory);
+    this.log = new LogReads(parts, room);
+    this.watches = new WatchReads(parts, {
+      log: this.log,
+      room,
+      afterBarrier: (caller, onFailed, run) =>
+        this.#afterBarrier({ caller }, onFailed, () => void run()),
+    });
     this.minIsrGauge = new MinIsrGauge(parts);
   }
 
@@ -265,17 +281,24 @@ export class ApiReads {
 
   /** A linearizable read: `createReply` runs after a read barrier. `quorate follow` has none, and reads its copy. */
   #readCommitted<T extends object>(
-    { caller, read }: { readonly caller: Caller; readonly read?: MetadataRead },
+    reader: Reader,
     reply: Send<T>,
     createReply: (view: MetadataView, at: OffsetAndEpoch) => T | ApiFailure | Steps<T | ApiFailure>,
   ): void {
-    const { leadership, replica, metrics, metadata, following, apacheLeader } = this.#parts;
-    const run = (view: MetadataView, at: OffsetAndEpoch) => {
+    this.#afterBarrier(reader, reply, (view, at) => {
       const created = createReply(view, at);
       if (isSteps<T | ApiFailure>(created)) return replying(created, reply);
       reply(created);
       return undefined;
-    };
+    });
+  }
+
+  #afterBarrier(
+    { caller, read }: Reader,
+    reply: (failure: ApiFailure) => void,
+    run: (view: MetadataView, at: OffsetAndEpoch) => Steps<void> | undefined,
+  ): void {
+    const { leadership, replica, metrics, metadata, following, apacheLeader } = this.#parts;
     const readCopy = (epoch: number | null): void =>
       scheduleRead(this.#parts, caller, reply, () => {
         const at = { offset: metadata.committedEndOffset - 1, epoch: metadata.epoch };
@@ -326,7 +349,6 @@ export class ApiReads {
     const steps = () =>
       readMetadata(read, view, {
         past,
-        timestampMs: () => past().timestampMsAt(offset),
         clusterId: settings.document.clusterId,
         leaderId: replica.leaderId,
         kraftVersion: replica.kraftVersion,
@@ -372,6 +394,7 @@ export class ApiReads {
     this.#settleParkedReads(nowMs);
     this.#parts.apacheLeader.settle(nowMs);
     this.log.settle(nowMs);
+    this.watches.settle(nowMs);
     this.#plans.settle(nowMs);
   }
 
@@ -396,7 +419,11 @@ export class ApiReads {
     if (idleRuns.hasWork) return 0;
     return this.#parkedReads.reduce(
       (earliest, { deadlineMs }) => Math.min(earliest, deadlineMs),
-      Math.min(this.log.nextDeadlineMs(), apacheLeader.nextDeadlineMs()),
+      Math.min(
+        this.log.nextDeadlineMs(),
+        this.watches.nextDeadlineMs(),
+        apacheLeader.nextDeadlineMs(),
+      ),
     );
   }
 }

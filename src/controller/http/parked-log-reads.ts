@@ -1,11 +1,9 @@
 /** Reads of the log that wait for new records. */
 
-import { WORK } from "../../limits/limits.ts";
-import { requestMemoryBytes } from "../../limits/memory-budget.ts";
-import { MemoryPool } from "../../limits/memory-pool.ts";
 import type { Caller } from "../authorization/caller.ts";
 import type { LogRead, LogReply } from "../reads/read-log.ts";
 import type { Send } from "./call-entry.ts";
+import type { WaitingRoom } from "./waiting-room.ts";
 
 interface ParkedLogRead {
   readonly request: LogRead;
@@ -18,34 +16,28 @@ interface ParkedLogRead {
 
 interface Entry {
   readonly read: ParkedLogRead;
-  readonly bytes: number;
+  leave(): void;
 }
 
 const NONE: readonly ParkedLogRead[] = [];
 
 /** `take` runs after each event, so the lowest offset and the earliest deadline are kept up to date. */
 export class ParkedLogReads {
-  readonly #memory: MemoryPool;
-  /** Counts each read as 1. The host limits its pending calls, so with much memory waiting reads would keep out all others. */
-  readonly #places = new MemoryPool({ maxBytes: WORK.waitingLogReads });
+  readonly #room: WaitingRoom;
   readonly #entries: Entry[] = [];
   #lowestOffset = Number.POSITIVE_INFINITY;
   #lowestChangeOffset = Number.POSITIVE_INFINITY;
   #earliestDeadlineMs = Number.POSITIVE_INFINITY;
 
-  constructor(memory: MemoryPool) {
-    this.#memory = memory;
+  constructor(room: WaitingRoom) {
+    this.#room = room;
   }
 
-  /** Parks a read. Returns false instead if the memory or the places for its principal are exhausted. */
+  /** Parks a read. Returns false instead if its principal has no room. */
   add(read: ParkedLogRead): boolean {
-    const { principal } = read.caller;
-    if (!this.#memory.hasRoom(principal) || !this.#places.hasRoom(principal)) return false;
-    this.#places.add(principal, 1);
-    const bytes = requestMemoryBytes(read.request);
-    this.#memory.add(principal, bytes);
-    this.#keep({ read, bytes });
-    return true;
+    const leave = this.#room.enter(read.caller.principal, read.request);
+    if (leave !== null) this.#keep({ read, leave });
+    return leave !== null;
   }
 
   #keep(entry: Entry): void {
@@ -69,15 +61,14 @@ export class ParkedLogReads {
     this.#earliestDeadlineMs = Number.POSITIVE_INFINITY;
     const due: ParkedLogRead[] = [];
     for (const entry of this.#entries.splice(0)) {
-      const { read, bytes } = entry;
+      const { read, leave } = entry;
       if (
         read.request.fromOffset >= (read.awaitsChange ? idleOffset : endOffset) &&
         read.deadlineMs > nowMs
       )
         this.#keep(entry);
       else {
-        this.#memory.remove(read.caller.principal, bytes);
-        this.#places.remove(read.caller.principal, 1);
+        leave();
         due.push(read);
       }
     }

@@ -1,6 +1,7 @@
 /** The calls that read the metadata and the log, or only check the sender. `ApiReads` executes them. */
 
 import type { ResultReply } from "../api/api.ts";
+import { WATCH_READ, type WatchReply } from "../api/watch.ts";
 import { LOG_READ, type LogReply } from "../reads/read-log.ts";
 import type { Scheduler } from "../scheduling/scheduler.ts";
 import { type ApiReads, AUTHENTICATE_INPUT, type Authenticated, READ_INPUT } from "./api-reads.ts";
@@ -31,6 +32,15 @@ export const readCalls = {
     provesToken: true,
     execute({ reads, scheduler }: ReaderParts, request, reply: Send<LogReply>) {
       scheduler.whenApplied((nowMs) => reads.log.read(request, nowMs, reply));
+    },
+  }),
+  /** The next events of a watch. */
+  watch: gatewayCall({
+    input: { sender: SENDER_OR_GATEWAY, ...WATCH_READ },
+    servedBy: "reader",
+    provesToken: true,
+    execute({ reads, scheduler }: ReaderParts, request, reply: Send<WatchReply>) {
+      scheduler.whenApplied((nowMs) => reads.watches.read(request, nowMs, reply));
     },
   }),
   /** Authenticates the sender and checks a permission. */

@@ -40,8 +40,6 @@ export interface ReadContext {
   /** The brokers with metadata from a lost history; none unless this controller is active. */
   aheadIds(): number[];
   quorum(): QuorumDescription;
-  /** The time of the batch at the offset of the read; null when the log no longer has it. */
-  timestampMs(): number | null;
   /** The counts at the offset of the read; null when they have to be counted. */
   counts(): ClusterCounts | null;
 }

@@ -3,8 +3,8 @@
  * followed by a position in it. Secrets are omitted.
  */
 
-import * as v from "valibot";
 import { assert } from "../../base/assert.ts";
+import type { Steps } from "../../base/steps.ts";
 import {
   ConfigResource,
   type ConfigResourceType,
@@ -14,9 +14,9 @@ import {
   type PartitionAt,
   type PartitionPosition,
 } from "../../state/model/metadata-view.ts";
-import { PAGE } from "../api/api.ts";
+import { PAGE, type Page } from "../api/api.ts";
 import type { ImageItem, ImageSetting, ListedDelegationToken } from "../api/read-result.ts";
-import { brokerResourcesOf, selectsAll, WATCH_FILTER, type WatchFilter } from "../api/watch.ts";
+import { brokerResourcesOf, selectsAll, type WatchFilter } from "../api/watch.ts";
 import {
   aclParts,
   aclPosition,
@@ -26,6 +26,7 @@ import {
   type PositionParts,
   PositionReader,
   partitionPosition,
+  positionText,
   quotaParts,
   quotaPosition,
   settingPosition,
@@ -33,7 +34,7 @@ import {
 import { takePage } from "./paging.ts";
 import { metadataRead } from "./read-entry.ts";
 import { credentialFacts } from "./read-lists.ts";
-import { watchAction } from "./read-permissions.ts";
+import { readAllMetadata } from "./read-permissions.ts";
 import { isSecretConfig } from "./redaction.ts";
 
 /** An item, and the position after it in its section. */
@@ -65,29 +66,44 @@ const SECTIONS: readonly Section[] = [
   whole((view) => [{ kind: "producer-ids", nextProducerId: String(view.nextProducerId()) }]),
 ];
 
+/** The sections with which the images of all filters begin. They have pages of their own, which those images share. */
+const COMMON_SECTIONS: readonly Section[] = [features, brokers];
+
+export const FIRST_PAGE = positionText([0]);
+
 export const imageReads = {
   image: metadataRead({
-    input: { page: PAGE, filter: v.optional(WATCH_FILTER) },
-    permission: ({ filter }, caller) => watchAction(filter?.topics ?? null, caller),
-    *run(view, { page: { after, limit }, filter }, { timestampMs }) {
-      const start = after === null ? null : new PositionReader(after);
-      const first = start === null ? 0 : start.number();
-      const inFirst = start?.rest() ?? null;
-      const sections = filter === undefined || selectsAll(filter) ? SECTIONS : sectionsOf(filter);
-      const positioned = itemsFrom(view, sections, { first, inFirst });
-      const { items, next } = yield* takePage(positioned, {
-        limit,
-        positionOf: ({ position }) => position,
-      });
-      return {
-        items: items.flatMap(({ header = [], item }) => [...header, item]),
-        next,
-        /** On the first page: the time of the last batch in the image, by which a watcher recognizes the log. */
-        timestampMs: after === null ? timestampMs() : null,
-      };
-    },
+    input: { page: PAGE },
+    permission: readAllMetadata,
+    run: (view, { page }) => imagePage(view, page, { brokerId: null, topics: null }),
   }),
 };
+
+/** Whether the page is the same for all filters that select a part of the image. Throws an InvalidPositionError. */
+export function isCommonPage(filter: WatchFilter, after: string): boolean {
+  return !selectsAll(filter) && new PositionReader(after).number() < COMMON_SECTIONS.length;
+}
+
+/** Throws an InvalidPositionError. */
+export function* imagePage(
+  view: MetadataView,
+  page: Page,
+  filter: WatchFilter,
+): Steps<{ readonly items: readonly ImageItem[]; readonly next: string | null }> {
+  const after = page.after ?? FIRST_PAGE;
+  const start = new PositionReader(after);
+  const isCommon = isCommonPage(filter, after);
+  const sections = isCommon ? COMMON_SECTIONS : sectionsOf(filter);
+  const positioned = itemsFrom(view, sections, { first: start.number(), inFirst: start.rest() });
+  const { items, next } = yield* takePage(positioned, {
+    limit: page.limit,
+    positionOf: ({ position }) => position,
+  });
+  return {
+    items: items.flatMap(({ header = [], item }) => [...header, item]),
+    next: next ?? (isCommon ? positionText([COMMON_SECTIONS.length]) : null),
+  };
+}
 
 function* itemsFrom(
   view: MetadataView,
@@ -102,12 +118,13 @@ function* itemsFrom(
   }
 }
 
-/** The part of the image that a filter selects. `effectOn` selects the same items among the changes. */
+/** The part of the image that a filter selects. `eventFor` selects the same items among the changes. */
 function sectionsOf(filter: WatchFilter): readonly Section[] {
+  if (selectsAll(filter)) return SECTIONS;
   const brokerConfigs = whole((view) =>
     brokerResourcesOf(filter).flatMap((name) => configsOf(view, "BROKER", name)),
   );
-  return [features, brokers, (view, after) => selectedTopics(view, filter, after), brokerConfigs];
+  return [...COMMON_SECTIONS, (view, after) => selectedTopics(view, filter, after), brokerConfigs];
 }
 
 /** The first selected partition of a topic has the topic and its configs as a header. The position is that of the partition. */

@@ -28,19 +28,13 @@ export function metricsDenial(caller: Caller): ApiRefusal | null {
  * The raw log contains secrets, so it requires the permission of a broker. The decoded log requires READ on the cluster, which
  * Kafka does not use. DESCRIBE would not do: the log names every resource, also those that an ACL denies.
  */
-export function logDenial({ form, topics }: LogAccess, caller: Caller): ApiRefusal | null {
-  if (form === "changes") return permissionDenial(watchAction(topics ?? null, caller), caller);
+export function logDenial(form: "raw" | "records", caller: Caller): ApiRefusal | null {
   return permissionDenial(onCluster(form === "raw" ? CLUSTER_ACTION : READ), caller);
 }
 
 /** Whether the caller has the permission of brokers. Logs no denial. */
 export function isBroker(caller: Caller): boolean {
   return caller.authorize(onCluster(CLUSTER_ACTION), { quiet: true });
-}
-
-interface LogAccess {
-  readonly form: "raw" | "records" | "changes";
-  readonly topics?: readonly string[] | null | undefined;
 }
 
 /**

@@ -87,6 +87,11 @@ export class BrokerSessions {
     return !this.leaderless.isComplete && !this.departures.hasWork;
   }
 
+  /** The number of registered brokers. */
+  get size(): number {
+    return this.#sessions.size;
+  }
+
   /** Makes the session changes of a decision, and returns the decision. */
   apply<D extends BrokerChanges | null>(decision: D): D {
     for (const change of decision?.sessionChanges ?? []) this.#change(change);

@@ -183,9 +183,8 @@ test("a session refuses the data of another broker, and an id that is in use", a
   await expect(started(102, disk)).rejects.toThrow(
     /^Cannot start broker 102 .* its data belongs to broker 101 /,
   );
-  await expect(started(101, undefined, { timeoutMs: 0 })).rejects.toMatchObject({
-    errorCode: 40904,
-  });
+  const refusal = new Promise((onError) => started(101, undefined, { onError }).catch(() => null));
+  expect(await refusal).toMatchObject({ errorCode: 40904 });
   expect((await admin.brokers.list().all()).map(({ broker_id }) => broker_id)).toEqual([101]);
 });
 

@@ -58,6 +58,7 @@ export function lost(): never {
 /** Does not respond until the client aborts the request. */
 export function silent(signal: AbortSignal): Promise<Response> {
   return new Promise((_, reject) => {
+    signal.throwIfAborted();
     signal.addEventListener("abort", () => reject(signal.reason));
   });
 }

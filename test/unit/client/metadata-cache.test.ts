@@ -1,4 +1,4 @@
-/** `MetadataCache` with prepared streams: what it reports, when it reconnects, and how it ends. Time is virtual. */
+/** `MetadataCache` with prepared responses: what it reports, when it reconnects, and how it ends. Time is virtual. */
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import {
@@ -6,7 +6,7 @@ import {
   MetadataCache,
   type MetadataCacheOptions,
 } from "../../../client/quorate-client.ts";
-import { FakeGateway, failure, lost, stream } from "./fake-gateway.ts";
+import { FakeGateway, failure, json, lost, silent, stream } from "./fake-gateway.ts";
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] }));
 afterEach(() => void vi.useRealTimers());
@@ -24,16 +24,25 @@ const partition = (topic_name: string, partition_id: number) => ({
 });
 const broker = (broker_id: number) => ({ type: "BROKER", broker_id });
 
-/** A number is a COMMIT of that offset. */
-function events(...list: (object | number)[]): string[] {
-  return list.map((one) =>
-    typeof one === "number"
-      ? `id: ${one}-7\ndata: {"type":"COMMIT","offset":${one}}\n\n`
-      : `data: ${JSON.stringify(one)}\n\n`,
+/** A response with these events. A number is a COMMIT of that offset, and more follows unless that is the last event. */
+function part(...list: (object | number)[]) {
+  const events = list.map((one) =>
+    typeof one === "number" ? { type: "COMMIT", offset: one, position: `${one}-7` } : one,
   );
+  const has_more = typeof list.at(-1) !== "number";
+  return json({
+    events,
+    has_more,
+    position: has_more ? `inside.${list.length}` : `${list.at(-1)}-7`,
+  });
 }
 
-const open = (...list: (object | number)[]) => stream(events(...list), { after: "silence" });
+/** The same, after which no read gets a response. */
+const open = (...list: (object | number)[]) => [part(...list), silent];
+
+function queriesOf({ seen }: FakeGateway): string[] {
+  return seen.map(({ target }) => target.split("?")[1] ?? "");
+}
 
 function cacheOf(gateway: FakeGateway, options?: MetadataCacheOptions) {
   const cache = new MetadataCache(gateway.client(), options);
@@ -48,13 +57,15 @@ test("the getters return the items in order, and null for a missing one", async 
   const config = { type: "CONFIG", resource_type: "TOPIC", resource_name: "a", name: "n" };
   const partitions = [partition("b", 0), partition("a", 10), partition("a", 9)];
   const gateway = new FakeGateway().give(
-    open(IMAGE, broker(10), broker(9), topic("b"), topic("a"), ...partitions, config, 5),
+    ...open(IMAGE, broker(10), broker(9), topic("b"), topic("a"), ...partitions, config, 5),
   );
   const { cache } = cacheOf(gateway, { brokerId: 9, topics: ["a", "b"] });
   expect(cache.offset).toBe(-1);
   await cache.start();
   await cache.close();
-  expect(gateway.seen[0]?.target).toBe("/kafka/v3/clusters/cluster-1/watch?broker=9&topics=a%2Cb");
+  expect(gateway.seen[0]?.target).toBe(
+    "/kafka/v3/clusters/cluster-1/updates?broker=9&topics=a%2Cb&wait_ms=0",
+  );
   expect([cache.offset, cache.brokers(), cache.topics()]).toEqual([
     5,
     [broker(9), broker(10)],
@@ -66,11 +77,13 @@ test("the getters return the items in order, and null for a missing one", async 
   expect(vi.getTimerCount()).toBe(0);
 });
 
-test("a cache drops an incomplete batch or image, and reports a new image as a difference", async () => {
+test("a cache continues an interrupted image, and reports a new image as a difference", async () => {
   const gateway = new FakeGateway().give(
-    stream(events(IMAGE, topic("a"), topic("b"), 5, topic("lost")), { after: "break" }),
-    stream(events(6, IMAGE, topic("lost"))),
-    open(
+    part(IMAGE, topic("a")),
+    stream(['{"events":[{"type":"TOPIC","topic_name":"lost"},'], { after: "break" }),
+    part(topic("b"), 5),
+    part(6, IMAGE, topic("lost")),
+    ...open(
       topic("lost"),
       IMAGE,
       topic("b"),
@@ -84,8 +97,7 @@ test("a cache drops an incomplete batch or image, and reports a new image as a d
     ),
   );
   const { cache, reported, errors } = cacheOf(gateway);
-  await cache.start();
-  await vi.advanceTimersByTimeAsync(1000);
+  await Promise.all([cache.start(), vi.advanceTimersByTimeAsync(1000)]);
   expect(reported.slice(1)).toEqual([
     { offset: 6, isImage: false, changes: [] },
     {
@@ -98,37 +110,71 @@ test("a cache drops an incomplete batch or image, and reports a new image as a d
     },
     { offset: 12, isImage: false, changes: [{ before: topic("c"), after: topic("c", 3) }] },
   ]);
-  expect(gateway.seen.map(({ headers }) => headers.get("Last-Event-ID"))).toEqual([
-    null,
-    "5-7",
-    "6-7",
+  expect(queriesOf(gateway)).toEqual([
+    "wait_ms=0",
+    "position=inside.2&wait_ms=0",
+    "position=inside.2&wait_ms=0",
+    "position=5-7&wait_ms=5000",
+    "position=inside.3&wait_ms=0",
+    "position=12-7&wait_ms=5000",
   ]);
   expect(errors).toEqual([]);
   await cache.close();
 });
 
 test("a cache reports a long outage and continues after it", async () => {
-  const gateway = new FakeGateway().give(stream(events(IMAGE, 5)), failure(404, 404), lost);
+  const gateway = new FakeGateway().give(part(IMAGE, 5), failure(404, 404), lost);
   const { cache, errors } = cacheOf(gateway);
   await cache.start();
   await vi.advanceTimersByTimeAsync(40_000);
   expect(errors).toMatchObject([{ status: 404 }, { status: null }]);
-  gateway.give(open(topic("a"), 6));
+  gateway.give(...open(topic("a"), 6));
   await vi.advanceTimersByTimeAsync(5000);
   await cache.waitFor(6);
-  expect(gateway.seen.at(-1)?.headers.get("Last-Event-ID")).toBe("5-7");
   await cache.close();
 });
 
-test.each([401, 403])("a cache ends after the status %i, and rejects the waits", async (status) => {
-  const gateway = new FakeGateway().give(stream(events(IMAGE, 5)), failure(status, status));
+test("a cache without responses says that it is stale, until the next one", async () => {
+  const gateway = new FakeGateway().give(...open(IMAGE, 5), silent, part(5), part(5), silent);
   const { cache, errors } = cacheOf(gateway);
   await cache.start();
-  const waiting = expect(cache.waitFor(6)).rejects.toMatchObject({ status });
-  await vi.advanceTimersByTimeAsync(60_000);
-  await waiting;
-  await expect(cache.waitFor(7)).rejects.toMatchObject({ status });
-  expect([errors, gateway.seen.length]).toMatchObject([[{ status }], 2]);
+  await vi.advanceTimersByTimeAsync(8000);
+  expect([cache.isStale, errors]).toEqual([false, []]);
+  await vi.advanceTimersByTimeAsync(1000);
+  expect([cache.isStale, errors]).toMatchObject([true, [{ reason: "stale" }]]);
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect([cache.isStale, errors.length]).toEqual([false, 1]);
+  await cache.close();
+});
+
+test.each([401, 403])("a cache reports the status %i, and tries again", async (status) => {
+  const gateway = new FakeGateway().give(part(IMAGE, 5), failure(status, status), ...open(6));
+  const { cache, errors } = cacheOf(gateway);
+  await cache.start();
+  await vi.advanceTimersByTimeAsync(2000);
+  expect([cache.offset, errors]).toMatchObject([6, [{ status }]]);
+  await cache.close();
+});
+
+test("a cache whose incomplete image is from a lost history begins again, and is not ahead", async () => {
+  const gateway = new FakeGateway().give(
+    part(IMAGE, topic("lost")),
+    failure(410, 41001),
+    ...open(IMAGE, 3),
+  );
+  const { cache, errors } = cacheOf(gateway, { keepsLostHistory: true });
+  await cache.start();
+  expect([cache.items(), errors, queriesOf(gateway)[2]]).toEqual([[], [], "wait_ms=0"]);
+  await cache.close();
+});
+
+test("waitFor asks for the offset of a change that does not wake the read", async () => {
+  const gateway = new FakeGateway().give(...open(IMAGE, 5), ...open(6));
+  const { cache } = cacheOf(gateway);
+  await cache.start();
+  await Promise.all([cache.waitFor(6), vi.advanceTimersByTimeAsync(100)]);
+  expect(queriesOf(gateway)[2]).toBe("position=5-7&wait_ms=0");
+  await cache.close();
 });
 
 test("start rejects when the first image is refused", async () => {
@@ -138,18 +184,19 @@ test("start rejects when the first image is refused", async () => {
 
 test("the signal closes a cache, also before its start", async () => {
   const abort = new AbortController();
-  const gateway = new FakeGateway().give(open(IMAGE, 5));
+  const gateway = new FakeGateway().give(...open(IMAGE, 5));
   const { cache } = cacheOf(gateway, { signal: abort.signal });
   await cache.start();
   const waiting = cache.waitFor(6);
   abort.abort(new Error("stop"));
   await expect(waiting).rejects.toThrow("stop");
+  const requests = gateway.seen.length;
   await expect(cacheOf(gateway, { signal: abort.signal }).cache.start()).rejects.toThrow("stop");
-  expect(gateway.seen).toHaveLength(1);
+  expect(gateway.seen).toHaveLength(requests);
 });
 
 test("a listener that throws stops neither the cache nor other listeners", async () => {
-  const { cache, errors } = cacheOf(new FakeGateway().give(open(IMAGE, 5, 6, 7)));
+  const { cache, errors } = cacheOf(new FakeGateway().give(...open(IMAGE, 5, 6, 7)));
   const offsets: number[] = [];
   const remove = cache.onChange(({ offset }) => {
     if (offset === 6) remove();

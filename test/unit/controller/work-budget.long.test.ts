@@ -6,6 +6,7 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { DEFAULT_UNITS, WorkCost } from "../../../src/base/work-budget.ts";
 import type { TaskName } from "../../../src/controller/active/periodic-tasks.ts";
+import { isBehind } from "../../../src/controller/api/watch.ts";
 import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
 import type { MetadataRead } from "../../../src/controller/http/read-table.ts";
 import { SERVED_APIS } from "../../../src/controller/kafka/served-apis.ts";
@@ -169,27 +170,25 @@ describe("reads of the HTTP API", () => {
 test(
   "the image of a broker, and the changes of the whole log for watchers",
   () => {
-    const filter = { brokerId: 1, topics: null };
-    expectBounded(() =>
-      expect(cluster.read({ what: "image", page, filter })).toMatchObject({ kind: "result" }),
-    );
-    const { metadata } = cluster.parts;
-    const endOffset = metadata.committedEndOffset;
-    let position = { fromOffset: oldestReadableOffset(metadata) + 1, index: 0 };
-    while (position.fromOffset < endOffset) {
-      expectBounded(() => {
-        const reply = cluster.api({
-          kind: "log",
-          sender: null,
-          form: "changes",
-          ...position,
-          maxRecords: 1,
-          maxWaitMs: 0,
+    const watchFrom = (start: string | null, brokerId: number | null) => {
+      let position = start;
+      do {
+        expectBounded(() => {
+          const filter = { brokerId, topics: null };
+          const reply = cluster.api({
+            kind: "watch",
+            sender: null,
+            filter,
+            position,
+            maxWaitMs: 0,
+          });
+          if (reply.kind !== "watched") throw new Error(reply.kind);
+          position = reply.position;
         });
-        if (reply.kind !== "log") throw new Error(reply.kind);
-        position = { fromOffset: reply.nextOffset, index: reply.batches?.at(-1)?.nextIndex ?? 0 };
-      });
-    }
+      } while (isBehind(position));
+    };
+    watchFrom(null, 1);
+    watchFrom(String(oldestReadableOffset(cluster.parts.metadata)), null);
   },
   SET_UP_TIMEOUT_MS,
 );

@@ -287,6 +287,7 @@ const WRITTEN: readonly Example[] = [
   { operationId: "listHistory", query: { resource_type: "BROKER", resource_name: "101" } },
   { operationId: "getDiff", query: { from: FIRST_OFFSET, to: LAST_OFFSET } },
   { operationId: "followLog", query: { offset: "0" } },
+  { operationId: "readUpdates", query: { broker: "101" } },
   { operationId: "watchMetadata", query: { broker: "101" } },
   { operationId: "listConsumerGroups", status: 501 },
   { operationId: "getConsumerGroup", params: GROUP, status: 501 },

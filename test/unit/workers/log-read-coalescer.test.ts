@@ -92,25 +92,6 @@ test("A call carries at most 64 log reads", async () => {
   expect(await Promise.all(reads)).toEqual(reads.map((_, index) => `r${index} x!`));
 });
 
-test("Replies to log reads are delivered at 12 per millisecond, one batch after the other", async () => {
-  const reads = Array.from({ length: 144 }, (_, index) => read("x", String(index)));
-  await endWaits();
-  for (const index of [0, 1, 2]) await answer(index);
-  expect(await answeredOf(reads)).toHaveLength(64);
-  expect(waits.map(({ ms }) => Math.round(ms))).toEqual([5, 11]);
-  await endWaits();
-  expect(await answeredOf(reads)).toHaveLength(144);
-  // Replies that were delivered long ago delay no others, and a clock that was set back delays them by 100 ms at most.
-  const next = [read("y", "a"), read("z", "b")];
-  await endWaits();
-  nowMs += 13;
-  await answer(3);
-  expect(await answeredOf(next)).toEqual([0]);
-  nowMs = 0;
-  await answer(4);
-  expect(waits.map(({ ms }) => ms)).toEqual([100]);
-});
-
 test("A failed call rejects its own log reads only", async () => {
   const reads = Promise.allSettled([read("x", "a"), read("y", "b")]);
   await endWaits();

@@ -39,8 +39,3 @@ export async function saltPassword(
 export function saltedBytes(mechanism: ScramMechanism): number {
   return HASH_BYTES[mechanism];
 }
-
-/** The name of a stored credential's mechanism. A controller stores only the two known ones. */
-export function scramMechanismName(mechanism: number): ScramMechanism {
-  return (SCRAM_MECHANISMS[mechanism - 1] ?? "") as ScramMechanism;
-}

@@ -2,7 +2,13 @@
 
 import { GATEWAY_RETENTION_MS } from "../../../src/controller/api/idempotency.ts";
 import { ParkedReplies, WAKE } from "../../../src/controller/api/parked.ts";
-import { type ApiReply, type ApiRequest, isChange } from "../../../src/controller/call-table.ts";
+import {
+  type ApiReply,
+  type ApiRequest,
+  afterWaiting,
+  isChange,
+  maxWaitMsOf,
+} from "../../../src/controller/call-table.ts";
 import { RateLimit } from "../../../src/limits/rate-limit.ts";
 import { type Timers, wait } from "../../bindings/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";
@@ -52,11 +58,6 @@ const MAX_LATE_MS = 500;
  */
 export const PER_SECOND = { rounds: 100, probes: 20 };
 
-interface CallOptions {
-  /** How long the controller may wait before it replies, in addition to the limits. */
-  readonly waitMs?: number;
-}
-
 export type LeaderOutcome =
   /** `isRepeated`: an earlier attempt may have taken effect. */
   | { readonly kind: "answered"; readonly reply: ApiReply; readonly isRepeated: boolean }
@@ -72,7 +73,6 @@ interface Search {
   deadlineMs: number;
   /** The deadline for retrying a write that may have taken effect. */
   readonly repeatEndMs: number;
-  readonly perTryMs: number;
   readonly unformatted: Set<number>;
   /** The controllers that were tried in this round. */
   tried: Set<number>;
@@ -110,13 +110,13 @@ export class LeaderClient {
    * Calls the active controller and retries while the reply is lost and time remains. The request must be idempotent, by its
    * nature or by an idempotency key.
    */
-  async call(request: ApiRequest, { waitMs = 0 }: CallOptions = {}): Promise<LeaderOutcome> {
+  async call(first: ApiRequest): Promise<LeaderOutcome> {
     const { totalMs, perTryMs, minBackoffMs } = this.#limits;
+    let request = first;
     const startMs = this.#timers.nowMs();
     const search: Search = {
-      deadlineMs: startMs + totalMs + waitMs,
+      deadlineMs: startMs + totalMs,
       repeatEndMs: startMs + REPEAT_MS,
-      perTryMs: perTryMs + waitMs,
       unformatted: new Set(),
       tried: new Set(),
       hint: null,
@@ -134,11 +134,14 @@ export class LeaderClient {
         await this.#backOff(search, leftMs);
         continue;
       }
-      const timeoutMs = Math.min(search.perTryMs, leftMs);
-      const dueMs = this.#timers.nowMs() + timeoutMs;
+      const maxWaitMs = maxWaitMsOf(request);
+      const timeoutMs = Math.min(perTryMs, leftMs) + maxWaitMs;
+      const sentMs = this.#timers.nowMs();
       const reply = await this.#try(id, search.isUncertain ? asRetry(request) : request, timeoutMs);
-      // The time for which this process was suspended does not count: the delay of its timer is added to the deadline.
-      search.deadlineMs += Math.max(this.#timers.nowMs() - dueMs, 0);
+      const elapsedMs = Math.max(this.#timers.nowMs() - sentMs, 0);
+      const waitedMs = Math.min(elapsedMs, maxWaitMs);
+      // Neither a wait for a change counts, nor the time for which this process was suspended, which has delayed its timer.
+      search.deadlineMs += waitedMs + Math.max(elapsedMs - timeoutMs, 0);
       const final = this.#learn(id, reply, search) ? reply : this.#parkedReply(id, reply, search);
       if (final !== null) return { kind: "answered", reply: final, isRepeated: search.isUncertain };
       if (reply?.kind === "not-controller" && reply.isWaking && !search.hasMetWake) {
@@ -146,6 +149,7 @@ export class LeaderClient {
         search.deadlineMs += WAKE_MS;
       }
       search.isUncertain ||= mayHaveWritten(request, reply);
+      request = afterWaiting(request, waitedMs);
     }
   }
 
@@ -193,7 +197,8 @@ export class LeaderClient {
         directory: this.#directory,
         timers: this.#timers,
         cachedLeaderId: () => this.#cache.leaderId,
-        canProbe: () => request.kind !== "log" && this.#probes.take("", this.#timers.nowMs()) === 0,
+        canProbe: () =>
+          maxWaitMsOf(request) === 0 && this.#probes.take("", this.#timers.nowMs()) === 0,
         onEnd: (result) => {
           if (typeof result === "object") this.#cache.leaderId = result.leaderId;
           isAbandoned = true;

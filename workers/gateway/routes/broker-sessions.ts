@@ -1,15 +1,14 @@
-/** Routes with which a broker on HTTP registers and keeps its session: BrokerRegistration and BrokerHeartbeat (KIP-631). */
+/** The route with which a broker on HTTP registers (BrokerRegistration, KIP-631), and the check of its epoch in later requests. */
 
 import * as v from "valibot";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { type Uuid, uuidFromBytes } from "../../../src/base/uuid.ts";
+import { SECURITY_PROTOCOLS } from "../../../src/controller/properties/listeners.ts";
 import type { RequestInit } from "../../../src/protocol/apis.ts";
-import type { HeartbeatWait } from "../../../src/state/brokers/heartbeat-wait.ts";
 import { badRequest, kafkaError, lostHistory, requireNoError } from "../http/kafka-error.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import {
   areDistinct,
-  boolean,
   fields,
   int32,
   integer,
@@ -18,15 +17,13 @@ import {
   text,
   uuid,
 } from "../routing/input.ts";
-import { brokerId } from "../routing/parameters.ts";
-import { SECURITY_PROTOCOLS } from "../routing/presentation.ts";
 import { CLUSTER_ACTION, type Route, route } from "../routing/route.ts";
 import { BROKER_SCHEMAS } from "../schemas/broker-schemas.ts";
-import { BROKER, BROKERS } from "./brokers.ts";
+import { BROKERS } from "./brokers.ts";
 
 const name = v.pipe(text(249), v.minLength(1, "must not be empty"));
 const level = integer(0, 32767);
-const directories = (description: string) =>
+export const directories = (description: string) =>
   v.optional(v.pipe(listOf(uuid, 1000), v.description(description)));
 
 export const brokerEpoch = v.pipe(
@@ -230,97 +227,4 @@ const register = route({
   },
 });
 
-function waitJson(id: number, wait: HeartbeatWait, wantsFence: boolean) {
-  if (wait.reason === "metadata") {
-    const { reason, brokerIds } = wait;
-    const message = brokerIds.includes(id)
-      ? `Broker ${id} stays fenced until it reports a current_metadata_offset of at least ${wait.offset}.`
-      : `The shutdown waits until these brokers report a current_metadata_offset of at least ${wait.offset}, or are fenced: ${brokerIds.join(", ")}.`;
-    return { reason, offset: wait.offset, broker_ids: brokerIds, message };
-  }
-  const next = wantsFence ? "a heartbeat without want_fence" : "its next heartbeat";
-  const message =
-    wait.reason === "partitions"
-      ? `The controller is still removing broker ${id} from its partitions. Continue the heartbeats.`
-      : `Broker ${id} only waits for ${next}.`;
-  return { reason: wait.reason, offset: null, broker_ids: [], message };
-}
-
-const heartbeat = route({
-  method: "POST",
-  path: `${BROKER}/heartbeats`,
-  operationId: "sendHeartbeat",
-  client: "brokers.heartbeat",
-  tag: "Brokers",
-  summary: "Send a broker heartbeat",
-  description:
-    "Send one every two seconds. A broker without a heartbeat for broker.session.timeout.ms (default: 9000) is fenced.",
-  params: { broker_id: brokerId },
-  body: fields({
-    broker_epoch: brokerEpoch,
-    current_metadata_offset: v.pipe(
-      integer(-1, Number.MAX_SAFE_INTEGER),
-      v.description(
-        "The last offset of the metadata that the broker has applied. Its own unfencing and the controlled shutdowns of other brokers wait for it.",
-      ),
-    ),
-    want_fence: v.optional(
-      v.pipe(
-        boolean,
-        v.description(
-          "Asks to be fenced, or to stay so. With want_shut_down, the shutdown does not wait for other brokers.",
-        ),
-      ),
-      false,
-    ),
-    want_shut_down: v.optional(
-      v.pipe(
-        boolean,
-        v.description("Asks for a controlled shutdown. Repeat it until should_shut_down is true."),
-      ),
-      false,
-    ),
-    offline_log_dirs: directories(
-      "The registered directories that have failed (KIP-858). Their replicas go offline.",
-    ),
-    cordoned_log_dirs: directories(
-      "The directories that get no new replicas (KIP-1066). Default: unchanged.",
-    ),
-  }),
-  responses: {
-    200: { description: "The state of the broker.", schema: BROKER_SCHEMAS.KafkaBrokerHeartbeat },
-  },
-  errors: STALE_EPOCH,
-  permission: CLUSTER_ACTION,
-  noIdempotencyReason: "a heartbeat is safe to repeat.",
-  async handle(call) {
-    const { body, quorumClient } = call;
-    const id = call.params.broker_id;
-    const metadataOffset = body.current_metadata_offset;
-    const request: RequestInit<"brokerHeartbeat"> = {
-      brokerId: id,
-      brokerEpoch: BigInt(body.broker_epoch),
-      currentMetadataOffset: BigInt(metadataOffset),
-      wantFence: body.want_fence,
-      wantShutDown: body.want_shut_down,
-      offlineLogDirs: body.offline_log_dirs ?? [],
-      cordonedLogDirs: body.cordoned_log_dirs ?? null,
-    };
-    const response = await quorumClient.write("brokerHeartbeat", request, { idempotent: true });
-    await requireAccepted(quorumClient, { id, epoch: body.broker_epoch }, response.errorCode);
-    const { isFenced, shouldShutDown } = response;
-    const isWaiting = !shouldShutDown && (isFenced || body.want_fence || body.want_shut_down);
-    const { wait = null } = isWaiting
-      ? await quorumClient.read({ what: "broker-session", brokerId: id, metadataOffset })
-      : {};
-    return call.ok({
-      ...call.links.item("KafkaBrokerHeartbeat", [["brokers", id]]),
-      is_caught_up: response.isCaughtUp,
-      is_fenced: isFenced,
-      should_shut_down: shouldShutDown,
-      waiting_for: wait && waitJson(id, wait, isFenced && body.want_fence),
-    });
-  },
-});
-
-export const brokerSessionRoutes: readonly Route[] = [register, heartbeat];
+export const brokerSessionRoutes: readonly Route[] = [register];

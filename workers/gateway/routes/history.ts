@@ -7,6 +7,7 @@ import type {
   MetadataChange,
 } from "../../../src/controller/api/read-result.ts";
 import type { HistoryResource } from "../../../src/controller/history/read-history.ts";
+import { itemJson } from "../../../src/controller/reads/item-json.ts";
 import { badRequest } from "../http/kafka-error.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { booleanText, integerText, oneOf, text } from "../routing/input.ts";
@@ -21,7 +22,6 @@ import {
 } from "../routing/parameters.ts";
 import { READ_CLUSTER, type Route, route } from "../routing/route.ts";
 import { LOG_SCHEMAS } from "../schemas/log-schemas.ts";
-import { itemJson } from "../streams/image-stream.ts";
 
 const findBatch = route({
   method: "GET",

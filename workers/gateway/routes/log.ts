@@ -1,11 +1,11 @@
 /**
- * Routes that read and follow the metadata log, and that read and watch the metadata image. They require the permission of a broker,
+ * Routes that read and follow the metadata log, and that read the metadata image. They require the permission of a broker,
  * because the log contains all metadata.
  */
 
 import * as v from "valibot";
 import type { LogFilter } from "../../../src/controller/api/api.ts";
-import { MAX_WATCHED_TOPICS } from "../../../src/controller/api/watch.ts";
+import { positionOfId } from "../../../src/controller/api/event-id.ts";
 import { LOG_RECORD_SCHEMAS } from "../../../src/controller/reads/record-json.ts";
 import { badRequest, type HttpError } from "../http/kafka-error.ts";
 import type { NextPart } from "../http/transfers.ts";
@@ -18,10 +18,8 @@ import { requiredAction } from "../routing/permission.ts";
 import { CLUSTER_ACTION, READ_CLUSTER, type Route, route } from "../routing/route.ts";
 import type { Call } from "../routing/route-context.ts";
 import { LOG_SCHEMAS } from "../schemas/log-schemas.ts";
-import { positionOfId } from "../streams/event-id.ts";
 import { imageStream } from "../streams/image-stream.ts";
 import { logFeed } from "../streams/log-feed.ts";
-import { watchStream } from "../streams/watch-stream.ts";
 
 type AnyCall = Call<unknown, unknown, unknown>;
 
@@ -184,7 +182,7 @@ const readRaw = route({
   },
 });
 
-function eventResponse({ context }: AnyCall, parts: NextPart): Response {
+export function eventResponse({ context }: AnyCall, parts: NextPart): Response {
   return context.body(responseStream(context, parts), 200, {
     "Content-Type": "text/event-stream",
     // nginx would hold events back until its buffer is full.
@@ -224,10 +222,17 @@ const feed = route({
     const options = filterOf(call.query);
     await call.quorumClient.authenticate(requiredAction(READ_CLUSTER));
     const confirmedEndOffset = await endOfLog(call);
-    const resumed = positionOfId(call.context.req.header("last-event-id") ?? "", "a record");
-    const from = resumed ?? { offset: call.query.offset ?? confirmedEndOffset, timestampMs: null };
-    if (resumed === null && from.offset > confirmedEndOffset)
-      throw beyondEnd(from.offset, confirmedEndOffset);
+    // Browsers may send an empty id.
+    const id = call.context.req.header("last-event-id") ?? "";
+    const resumed = positionOfId(id);
+    if (id !== "" && resumed === null)
+      throw badRequest("Invalid Last-Event-ID. Allowed: the id or the offset of a record.");
+    const from = resumed ?? {
+      endOffset: call.query.offset ?? confirmedEndOffset,
+      timestampMs: null,
+    };
+    if (resumed === null && from.endOffset > confirmedEndOffset)
+      throw beyondEnd(from.endOffset, confirmedEndOffset);
     const { asOf } = call.request;
     const parts = await logFeed(call.quorumClient, {
       from,
@@ -267,68 +272,4 @@ const image = route({
   },
 });
 
-/** Throws 400 for an invalid list. */
-function watchedTopics(list: string | undefined): string[] | null {
-  const names = list?.split(",") ?? null;
-  if (names === null || (names.length <= MAX_WATCHED_TOPICS && names.every(isTopicName)))
-    return names;
-  throw badRequest(
-    `Invalid query parameter "topics". Allowed: 1 to ${MAX_WATCHED_TOPICS} topic names, separated by commas.`,
-  );
-}
-
-function isTopicName(name: string): boolean {
-  return /^[\w.-]{1,249}$/.test(name);
-}
-
-const watch = route({
-  method: "GET",
-  path: `${CLUSTER}/watch`,
-  operationId: "watchMetadata",
-  client: null,
-  tag: "Log",
-  summary: "Receive the metadata and then its changes, as Server-Sent Events",
-  description:
-    "The data of each event is JSON. IMAGE begins a new copy, an item is added or replaces the one with its key, and DELETED removes one. Apply the events together at the next COMMIT. The stream can end at any time: drop the events after the last COMMIT, and reconnect with its id as Last-Event-ID. With topics, it suffices to have DESCRIBE on the cluster, and DESCRIBE and DESCRIBE_CONFIGS on these topics.",
-  query: {
-    broker: v.optional(
-      v.pipe(
-        brokerId,
-        v.description(
-          "Send only brokers, features, the configs of this broker, and the partitions with a replica on it, with their topics and topic configs.",
-        ),
-      ),
-    ),
-    topics: v.optional(
-      v.pipe(
-        text(8000),
-        v.description(
-          `Send only brokers, features, and these topics with their partitions and configs: up to ${MAX_WATCHED_TOPICS} names, separated by commas.`,
-        ),
-      ),
-    ),
-  },
-  headers: {
-    "Last-Event-ID":
-      "The id of the last COMMIT that the client has applied, or the offset of its copy. The stream continues after it, or begins with an image if the log was cleaned up to a later offset.",
-  },
-  responses: {
-    200: {
-      description: "Events. The schema is that of their data.",
-      schema: LOG_SCHEMAS.WatchEvent,
-      mediaType: "text/event-stream",
-      headers: { "X-Accel-Buffering": "no, for nginx." },
-    },
-  },
-  errors: { 400: `topics has an invalid name, or more than ${MAX_WATCHED_TOPICS} names.` },
-  permission: READ_CLUSTER,
-  async handle(call) {
-    const { clusterId, quorumClient, query } = call;
-    const filter = { brokerId: query.broker ?? null, topics: watchedTopics(query.topics) };
-    const resumed = positionOfId(call.context.req.header("last-event-id") ?? "", "a COMMIT event");
-    const from = resumed && { ...resumed, confirmedEndOffset: await endOfLog(call) };
-    return eventResponse(call, await watchStream(quorumClient, { clusterId, filter, from }));
-  },
-});
-
-export const logRoutes: readonly Route[] = [read, readRaw, feed, image, watch];
+export const logRoutes: readonly Route[] = [read, readRaw, feed, image];

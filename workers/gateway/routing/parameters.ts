@@ -1,6 +1,7 @@
 /** Parameters that several routes share, and their conversion for reads. */
 
 import * as v from "valibot";
+import { decodeBase64Url } from "../../../src/base/base64.ts";
 import type { Consistency, Page } from "../../../src/controller/api/api.ts";
 import { AclOperation } from "../../../src/protocol/acl-vocabulary.ts";
 import { badRequest, kafkaError } from "../http/kafka-error.ts";
@@ -113,19 +114,9 @@ export function pageOf(query: {
   return { after: token === undefined ? null : decodePageToken(token), limit };
 }
 
-/** Encodes a position as base64url, so that it needs no escaping in a URL. */
-export function encodePageToken(position: string): string {
-  const binary = Array.from(new TextEncoder().encode(position), (byte) =>
-    String.fromCharCode(byte),
-  ).join("");
-  return btoa(binary).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
-}
-
 function decodePageToken(token: string): string {
   try {
-    const binary = atob(token.replaceAll("-", "+").replaceAll("_", "/"));
-    const bytes = Uint8Array.from(binary, (character) => character.charCodeAt(0));
-    return new TextDecoder("utf-8", { fatal: true, ignoreBOM: false }).decode(bytes);
+    return decodeBase64Url(token);
   } catch {
     throw badRequest("Invalid page_token.");
   }

@@ -1,11 +1,10 @@
 /** Converts metadata to the JSON of Confluent's REST API v3 and of Quorate's additions to it. */
 
 import type { DescribedPartition } from "../../../src/controller/api/read-result.ts";
+import { bareBroker, bareController } from "../../../src/controller/reads/item-json.ts";
 import type {
   BrokerState,
   ControllerState,
-  Endpoint,
-  FeatureRange,
   PartitionState,
 } from "../../../src/state/model/metadata-view.ts";
 import { INTERNAL_TOPICS } from "../../../src/state/model/topic-name.ts";
@@ -103,60 +102,10 @@ export function clusterJson(links: Links, controllerId: number) {
 
 const MIN_ISR_STATES = { "at-min-isr": "at_min_isr", "under-min-isr": "under_min_isr" } as const;
 
-/** Indexed by Kafka's numbers. */
-export const SECURITY_PROTOCOLS = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"] as const;
-
-function listenersJson(endpoints: readonly Endpoint[]) {
-  return endpoints.map(({ name, host, port, securityProtocol }) => ({
-    name,
-    host,
-    port,
-    security_protocol: SECURITY_PROTOCOLS[securityProtocol] ?? String(securityProtocol),
-  }));
-}
-
-function featuresJson(features: readonly FeatureRange[]) {
-  return features.map(({ name, minVersion, maxVersion }) => ({
-    name,
-    min_version: minVersion,
-    max_version: maxVersion,
-  }));
-}
-
-/** The fields of a controller without links, as in the image. */
-export function bareController(controller: ControllerState) {
-  return {
-    controller_id: controller.controllerId,
-    incarnation_id: controller.incarnationId,
-    listeners: listenersJson(controller.endpoints),
-    features: featuresJson(controller.features),
-  };
-}
-
 export function controllerJson(links: Links, controller: ControllerState) {
   return {
     ...links.item("KafkaController", [["controllers", controller.controllerId]]),
     ...bareController(controller),
-  };
-}
-
-/** The fields of a broker without links, as in the image. */
-export function bareBroker(broker: BrokerState) {
-  const [first] = broker.endpoints;
-  return {
-    broker_id: broker.brokerId,
-    host: first?.host ?? null,
-    port: first?.port ?? null,
-    rack: broker.rack,
-    broker_epoch: broker.epoch,
-    incarnation_id: broker.incarnationId,
-    is_fenced: broker.fenced,
-    is_in_controlled_shutdown: broker.inControlledShutdown,
-    ...(broker.maintenance && { maintenance: broker.maintenance }),
-    listeners: listenersJson(broker.endpoints),
-    features: featuresJson(broker.features),
-    log_dirs: broker.logDirs,
-    ...(broker.failedLogDirs.length > 0 && { failed_log_dirs: broker.failedLogDirs }),
   };
 }
 

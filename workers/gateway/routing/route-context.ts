@@ -1,5 +1,6 @@
 /** The argument of route handlers: the validated request, and methods that create responses. */
 
+import { encodeBase64Url } from "../../../src/base/base64.ts";
 import { BoundedCache } from "../../../src/base/bounded-cache.ts";
 import type { Uuid } from "../../../src/base/uuid.ts";
 import type { Precondition, TaggedResource } from "../../../src/controller/api/api.ts";
@@ -12,7 +13,6 @@ import type { RequestState } from "../quorum/request-state.ts";
 import { responseBody } from "./bodies.ts";
 import { IF_MATCH, IF_NONE_MATCH, namesEtag, requiredEtags } from "./etags.ts";
 import { type GatewayContext, publicUrl } from "./gateway-context.ts";
-import { encodePageToken } from "./parameters.ts";
 import { Links } from "./presentation.ts";
 import type { BodyOf, OnlyDeclared } from "./response-body.ts";
 
@@ -138,7 +138,7 @@ export class Call<P, Q, B, R = unknown> {
   nextLink(position: string | null): string | null {
     if (position === null) return null;
     const url = new URL(publicUrl(this.context));
-    url.searchParams.set("page_token", encodePageToken(position));
+    url.searchParams.set("page_token", encodeBase64Url(position));
     return url.href;
   }
 

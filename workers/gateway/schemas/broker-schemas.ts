@@ -2,6 +2,7 @@
 
 import * as v from "valibot";
 import { count, ids, int, item, list } from "./common-schemas.ts";
+import { LOG_SCHEMAS } from "./log-schemas.ts";
 
 const described = <S extends v.GenericSchema>(schema: S, description: string) =>
   v.pipe(schema, v.description(description));
@@ -47,6 +48,9 @@ export const BROKER_SCHEMAS = {
     waiting_for: described(
       v.nullable(HeartbeatWait),
       "Why the broker is still fenced, or not yet fenced or shut down as requested; null if nothing is pending.",
+    ),
+    updates: v.optional(
+      described(LOG_SCHEMAS.MetadataUpdates, "The next events, if the request has asked for them."),
     ),
   }),
   KafkaIsrChangeResultList: list(

@@ -108,12 +108,14 @@ const MetadataItem = v.variant("type", [
   line("PRODUCER_IDS", { next_producer_id: v.string() }),
 ]);
 const imageStart = line("IMAGE", { cluster_id: v.string(), offset: count, epoch: int });
+const position = v.pipe(v.string(), v.description("Where a read continues after this event."));
 const WatchEvent = v.variant("type", [
-  imageStart,
+  v.strictObject({ ...imageStart.entries, position }),
   MetadataItem,
   line("DELETED", { item: MetadataItem }),
   line("COMMIT", {
     offset: v.pipe(count, v.description("The copy is complete up to this offset, inclusive.")),
+    position,
   }),
 ]);
 const ImageLine = v.variant("type", [
@@ -176,6 +178,14 @@ export const LOG_SCHEMAS = {
   MetadataItem,
   ImageLine,
   WatchEvent,
+  MetadataUpdates: v.strictObject({
+    position: v.pipe(
+      v.string(),
+      v.description("The position for the next read. It needs no escaping in a URL."),
+    ),
+    has_more: v.pipe(v.boolean(), v.description("False if the copy is current with these events.")),
+    events: v.pipe(v.array(WatchEvent), v.description("The next events, in order.")),
+  }),
   KafkaLogBatch: item("KafkaLogBatch", {
     ...batch,
     at_offset: v.pipe(

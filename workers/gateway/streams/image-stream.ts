@@ -1,21 +1,12 @@
 /** Streams the metadata image at one offset as lines of JSON, read part by part. */
 
-import type { ImageItem } from "../../../src/controller/api/read-result.ts";
 import type { ReadResult } from "../../../src/controller/http/read-table.ts";
-import {
-  AclOperation,
-  nameOf,
-  PatternType,
-  Permission,
-  ResourceType,
-} from "../../../src/protocol/acl-vocabulary.ts";
-import { scramMechanismName } from "../auth/scram.ts";
+import { itemJson } from "../../../src/controller/reads/item-json.ts";
 import type { NextPart } from "../http/transfers.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
-import { bareBroker, bareController } from "../routing/presentation.ts";
 
 /** Each part is one call, and the platform limits the calls per request. A million partitions take 250 calls. */
-export const ITEMS_PER_PART = 4000;
+const ITEMS_PER_PART = 4000;
 
 /** Reads the first part before the response begins, so that errors get an HTTP status. */
 export async function imageStream(
@@ -51,110 +42,4 @@ export async function imageStream(
 
 function line(value: object): string {
   return `${JSON.stringify(value)}\n`;
-}
-
-/** An item as a line of the image. */
-export function itemJson(item: ImageItem) {
-  switch (item.kind) {
-    case "feature":
-      return { type: "FEATURE" as const, feature_name: item.name, level: item.level };
-    case "controller":
-      return { type: "CONTROLLER" as const, ...bareController(item.controller) };
-    case "broker":
-      return { type: "BROKER" as const, ...bareBroker(item.broker) };
-    case "topic": {
-      const { name, topicId, partitionCount } = item.topic;
-      return {
-        type: "TOPIC" as const,
-        topic_name: name,
-        topic_id: topicId,
-        partitions_count: partitionCount,
-      };
-    }
-    case "partition":
-      return partitionJson(item);
-    case "config":
-      return {
-        type: "CONFIG" as const,
-        resource_type: item.type,
-        resource_name: item.setting.resourceName,
-        name: item.setting.name,
-        value: item.setting.value,
-      };
-    default:
-      return clientJson(item);
-  }
-}
-
-function partitionJson(item: Extract<ImageItem, { kind: "partition" }>) {
-  const { partition } = item;
-  const emptied = partition.history?.flatMap((one) => (one.isEmptied ? one.brokerId : [])) ?? [];
-  return {
-    type: "PARTITION" as const,
-    topic_name: item.topic,
-    topic_id: item.topicId,
-    partition_id: item.index,
-    replica_ids: partition.replicas,
-    directory_ids: partition.directories,
-    isr: partition.isr,
-    elr: partition.elr,
-    last_known_elr: partition.lastKnownElr,
-    ...(emptied.length > 0 && { emptied_replicas: emptied }),
-    adding_replicas: partition.addingReplicas,
-    removing_replicas: partition.removingReplicas,
-    leader_id: partition.leader,
-    leader_recovery_state: partition.leaderRecoveryState,
-    leader_epoch: partition.leaderEpoch,
-    partition_epoch: partition.partitionEpoch,
-  };
-}
-
-type ClientItem = Extract<
-  ImageItem,
-  { kind: "quota" | "scram-credential" | "delegation-token" | "acl" | "producer-ids" }
->;
-
-function clientJson(item: ClientItem) {
-  switch (item.kind) {
-    case "quota":
-      return {
-        type: "CLIENT_QUOTA" as const,
-        entity: Object.fromEntries(
-          item.quota.entity.map((part) => [part.entityType, part.entityName]),
-        ),
-        quota_name: item.quota.key,
-        value: item.quota.value,
-      };
-    case "scram-credential":
-      return {
-        type: "SCRAM_CREDENTIAL" as const,
-        user_name: item.credential.name,
-        mechanism: scramMechanismName(item.credential.mechanism),
-        iterations: item.credential.iterations,
-      };
-    case "delegation-token":
-      return {
-        type: "DELEGATION_TOKEN" as const,
-        token_id: item.token.tokenId,
-        owner: item.token.owner,
-        requester: item.token.requester,
-        renewers: item.token.renewers,
-        issue_timestamp_ms: item.token.issueTimestampMs,
-        max_timestamp_ms: item.token.maxTimestampMs,
-        expiration_timestamp_ms: item.token.expirationTimestampMs,
-      };
-    case "acl":
-      return {
-        type: "ACL" as const,
-        resource_type: nameOf(ResourceType, item.acl.resourceType),
-        resource_name: item.acl.resourceName,
-        pattern_type: nameOf(PatternType, item.acl.patternType),
-        principal: item.acl.principal,
-        host: item.acl.host,
-        operation: nameOf(AclOperation, item.acl.operation),
-        permission: nameOf(Permission, item.acl.permissionType),
-      };
-    case "producer-ids":
-      return { type: "PRODUCER_IDS" as const, next_producer_id: item.nextProducerId };
-  }
 }

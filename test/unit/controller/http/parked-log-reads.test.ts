@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { Caller } from "../../../../src/controller/authorization/caller.ts";
 import { ParkedLogReads } from "../../../../src/controller/http/parked-log-reads.ts";
+import { WaitingRoom } from "../../../../src/controller/http/waiting-room.ts";
 import { requestMemoryBytes } from "../../../../src/limits/memory-budget.ts";
 import { MemoryPool } from "../../../../src/limits/memory-pool.ts";
 
@@ -15,7 +16,9 @@ const REQUEST = {
 
 /** With memory for 16 reads. `park` returns how many of its reads are parked; their deadlines are 0, 1, 2 and so on. */
 function parkedReads() {
-  const reads = new ParkedLogReads(new MemoryPool({ maxBytes: 16 * requestMemoryBytes(REQUEST) }));
+  const reads = new ParkedLogReads(
+    new WaitingRoom(1000, new MemoryPool({ maxBytes: 16 * requestMemoryBytes(REQUEST) })),
+  );
   const park = (principal: string, length: number, fromOffset = 0): number => {
     const read = {
       request: { ...REQUEST, fromOffset },

@@ -113,10 +113,23 @@ test("a read gives up an unresponsive controller after 4 s and an unresponsive q
   expect(timers.nowMs()).toBe(9000);
 });
 
+const WATCH: ApiRequest = {
+  kind: "watch",
+  sender: null,
+  filter: { brokerId: null, topics: null },
+  position: "5",
+  maxWaitMs: 30_000,
+};
+
+test("a long poll does not search for a leader for longer than other calls", async () => {
+  const nobody = leaderOf({ 1: async () => ({ kind: "not-controller", leaderId: -1, epoch: 1 }) });
+  expect(await nobody.call(WATCH)).toEqual({ kind: "no-leader" });
+  expect(timers.nowMs()).toBe(5000);
+});
+
 test("a long poll extends the time limit of its call", async () => {
   const leader = leaderOf({ 1: silent });
-  const options = { waitMs: 30_000 };
-  expect(await leader.call(READ, options)).toEqual({ kind: "no-leader" });
+  expect(await leader.call(WATCH)).toEqual({ kind: "no-leader" });
   expect(timers.nowMs()).toBe(35_000);
 });
 
@@ -247,7 +260,7 @@ test("a long poll does not probe for a new leader, and is given up when another 
   };
   const leader = leaderOf({ 1: silent, 2: knows(3, 4), 3: leads });
   memory.leaderId = 1;
-  const asked = leader.call(poll, { waitMs: 10_000 });
+  const asked = leader.call(poll);
   timers.after(1200, () => {
     memory.leaderId = 3;
   });

@@ -2,6 +2,7 @@
 
 import * as v from "valibot";
 import type { ScramCredentialFacts } from "../../../../src/controller/api/read-result.ts";
+import { scramMechanismName } from "../../../../src/controller/reads/item-json.ts";
 import { MAX_ITERATIONS, MIN_ITERATIONS } from "../../../../src/protocol/sasl/scram-proofs.ts";
 import {
   type Salted,
@@ -9,7 +10,6 @@ import {
   type ScramMechanism,
   saltedBytes,
   saltPassword,
-  scramMechanismName,
   scramMechanismNumber,
 } from "../../auth/scram.ts";
 import { badRequest, HttpError, notFound, requireNoError } from "../../http/kafka-error.ts";

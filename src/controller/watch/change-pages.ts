@@ -6,101 +6,79 @@
 import { BoundedCache } from "../../base/bounded-cache.ts";
 import { SeededMap } from "../../base/seeded-keys.ts";
 import { countSteps, type Steps } from "../../base/steps.ts";
-import type { Batch } from "../../protocol/record-batch.ts";
+import { decodeRecord, recordTypeOf } from "../../protocol/metadata-record.ts";
+import { type Batch, readRecords } from "../../protocol/record-batch.ts";
 import { ConfigResource, type MetadataView } from "../../state/model/metadata-view.ts";
 import { MAX_PAGE_SIZE, SIZE_PER_STEP, textSize } from "../../state/model/text-size.ts";
 import type { ImageItem, MetadataChange } from "../api/read-result.ts";
-import { type BatchChanges, topicNameOf, type WatchedChange } from "../api/watch.ts";
+import { type Past, UnreadableOffsetError } from "../history/past.ts";
+import { placesIn } from "../history/read-diff.ts";
+import { changesOf, configSubject, topicSubject } from "../history/subjects.ts";
 import { isInTransactionAfter } from "../metadata/spanning-transactions.ts";
-import type { LogReply } from "../reads/read-log.ts";
-import { type Past, UnreadableOffsetError } from "./past.ts";
-import { placesIn } from "./read-diff.ts";
-import { changesOf, configSubject, topicSubject } from "./subjects.ts";
+import { itemJson } from "../reads/item-json.ts";
+import { type EncodedChange, topicNameOf, type WatchedChange } from "./watched-change.ts";
 
-const READ_BYTES = 65_536;
+const READ_BYTES = 16_384;
 /** About the JSON of an item without its texts. */
 const ITEM_SIZE = 400;
 /** A batch or a compared row counts this much towards the size of a page, also without a change. */
 const EXAMINED_SIZE = 256;
 /** The size of a broker id in a list. */
 const ID_SIZE = 4;
-/** Enough for a page of the largest size, which is read by all watchers in turn. */
+/** Enough for the pages that all waiting watchers read in turn. */
 const CACHED_SIZE = 2 * MAX_PAGE_SIZE;
-const BYTES_PER_SIZE = 2;
-const NO_BYTES = new Uint8Array(0);
+const BYTES_PER_SIZE = 3;
+const RECORDS_OF_RIGHTS: ReadonlySet<string> = new Set([
+  "accessControlEntry",
+  "removeAccessControlEntry",
+  "accessToken",
+  "removeAccessToken",
+]);
 
-/** Where a watcher continues. */
-export interface ChangePosition {
-  /** The base offset of a batch. */
-  readonly offset: number;
-  /** The `nextIndex` of the previous part of that batch; 0 for its start. */
-  readonly index: number;
-}
-
-interface Part {
-  readonly changes: BatchChanges;
+/** The changes of one batch of the log, or a part of them. */
+export interface ChangePage {
+  readonly endOffset: number;
+  readonly timestampMs: number;
+  readonly changes: readonly EncodedChange[];
+  /** Where the next page of this batch begins; null for its last page. */
+  readonly nextIndex: number | null;
+  /** Whether a metadata transaction (KIP-868) is open after the batch; null if the batch does not change that. */
+  readonly isInTransaction: boolean | null;
+  /** Whether the batch changes an access token or an ACL. */
+  readonly changesRights: boolean;
+  /** About the characters of its JSON, and more for rows that were compared. */
   readonly size: number;
 }
 
-export class CommittedChanges {
+export class ChangePages {
   /** By base offset and index. A committed batch never changes. */
-  readonly #parts = new BoundedCache<string, Part>(CACHED_SIZE, BYTES_PER_SIZE);
-  /** Equal reads get the same object, which a call to the controller transfers once. */
-  readonly #replies = new BoundedCache<string, LogReply>(CACHED_SIZE, BYTES_PER_SIZE);
+  readonly #pages = new BoundedCache<string, ChangePage>(CACHED_SIZE, BYTES_PER_SIZE);
+  /** The batches that followed the last one in its read of the log. A watcher that is behind needs them next. */
+  #following: Batch[] = [];
 
-  /**
-   * The next batches up to the offset of `past`, limited in size. The reply is shared and must not be changed. Throws an
-   * UnreadableOffsetError if the position is not retained.
-   */
-  *read(past: Past, from: ChangePosition, epoch: number): Steps<LogReply> {
-    const key = JSON.stringify([from, past.offset, epoch]);
-    const cached = this.#replies.get(key);
+  /** `index` is 0, or the `nextIndex` of a page. Throws an UnreadableOffsetError unless a retained batch begins at the offset. */
+  *page(past: Past, baseOffset: number, index: number): Steps<ChangePage> {
+    const key = `${baseOffset} ${index}`;
+    const cached = this.#pages.get(key);
     if (cached !== undefined) return cached;
-    const batches: BatchChanges[] = [];
-    let size = EXAMINED_SIZE;
-    let nextOffset = from.offset;
-    for (const batch of batchesFrom(past, from)) {
-      const part = yield* this.#part(past, batch, batches.length === 0 ? from.index : 0);
-      batches.push(part.changes);
-      size += part.size;
-      if (part.changes.nextIndex !== null) break;
-      nextOffset = batch.lastOffset + 1;
-      if (size >= MAX_PAGE_SIZE) break;
-    }
-    const { logStartOffset } = past;
-    const at = { nextOffset, logStartOffset, highWatermark: past.offset + 1, epoch };
-    return this.#replies.set(
-      key,
-      { kind: "log", records: [], raw: NO_BYTES, batches, ...at },
-      size,
-    );
-  }
-
-  *#part(past: Past, batch: Batch, index: number): Steps<Part> {
-    const key = `${batch.baseOffset} ${index}`;
-    const cached = this.#parts.get(key);
-    if (cached !== undefined) return cached;
-    const part = yield* partOf(past, batch, index);
+    past.requireState(baseOffset - 1);
+    if (this.#following[0]?.baseOffset !== baseOffset)
+      this.#following = past.batches(baseOffset, READ_BYTES);
+    const batch = this.#following.shift();
+    if (batch === undefined)
+      throw new UnreadableOffsetError(`Offset ${baseOffset} is no longer in the log.`);
+    const page = yield* pageOf(past, batch, index);
     // The state may have been pruned between the steps.
-    past.requireState(batch.baseOffset - 1);
-    return this.#parts.set(key, part, part.size);
+    past.requireState(baseOffset - 1);
+    return this.#pages.set(key, page, page.size);
   }
 }
 
-function batchesFrom(past: Past, { offset }: ChangePosition): Batch[] {
-  // A new leader may not know yet what its predecessor has committed.
-  if (offset > past.offset + 1) return [];
-  past.requireState(offset - 1);
-  if (offset < past.logStartOffset)
-    throw new UnreadableOffsetError(`Offset ${offset} is no longer in the log.`);
-  return past.batches(offset, READ_BYTES);
-}
-
-function* partOf(past: Past, batch: Batch, fromIndex: number): Steps<Part> {
+function* pageOf(past: Past, batch: Batch, fromIndex: number): Steps<ChangePage> {
   const { baseOffset, lastOffset, timestampMs } = batch;
   const views = { before: past.view(baseOffset - 1), after: past.view(lastOffset) };
   const placement = new Placement(views);
-  const changes: WatchedChange[] = [];
+  const changes: EncodedChange[] = [];
   let size = EXAMINED_SIZE;
   let nextIndex: number | null = null;
   for (const place of placesIn(past, batch, fromIndex)) {
@@ -113,13 +91,21 @@ function* partOf(past: Past, batch: Batch, fromIndex: number): Steps<Part> {
     size += EXAMINED_SIZE;
     for (const change of changesOf(place.subject, views, lastOffset)) {
       for (const watched of yield* placement.annotate(change)) {
-        changes.push(watched);
+        changes.push({ ...watched, json: JSON.stringify(itemJson(watched.item)) });
         size += yield* measure(watched);
       }
     }
   }
   const isInTransaction = isInTransactionAfter(batch);
-  return { changes: { lastOffset, timestampMs, changes, nextIndex, isInTransaction }, size };
+  const changesRights = !batch.control && readRecords(batch).some(({ value }) => isOfRights(value));
+  const endOffset = lastOffset + 1;
+  return { endOffset, timestampMs, changes, nextIndex, isInTransaction, changesRights, size };
+}
+
+function isOfRights(record: Uint8Array): boolean {
+  const type = recordTypeOf(record);
+  // An access token is an extension record, which Kafka sees as a NoOpRecord.
+  return RECORDS_OF_RIGHTS.has(type === "noOp" ? decodeRecord(record).type : type);
 }
 
 function* measure({ item, brokers }: WatchedChange): Steps<number> {

@@ -1,0 +1,110 @@
+/**
+ * The heartbeats of a session. While the metadata is current, each heartbeat waits for its next changes. Otherwise the metadata has
+ * requests of its own, and plain heartbeats keep the session, however long those take.
+ */
+
+import type { BrokersArea } from "../areas/brokers.ts";
+import type { LogArea } from "../areas/log.ts";
+import { RESPONSE_MS, type ReadUpdates } from "../calls/watch.ts";
+import type {
+  KafkaBrokerHeartbeat,
+  MetadataUpdates,
+  SendHeartbeatRequest,
+} from "../generated/types.ts";
+import { sleep } from "../http/backoff.ts";
+import { POLL_MS, RequestLoop } from "./request-loop.ts";
+
+interface HeartbeatOptions {
+  readonly brokerId: number;
+  readonly intervalMs: number;
+  /** Aborts when the session ends. */
+  readonly signal: AbortSignal;
+  /** What the broker reports now. */
+  request(): SendHeartbeatRequest;
+}
+
+type Client = { readonly brokers: BrokersArea; readonly log: LogArea };
+
+export class Heartbeats {
+  readonly #client: Client;
+  readonly #options: HeartbeatOptions;
+  readonly #plain = new RequestLoop();
+  readonly #listeners = new Set<(state: KafkaBrokerHeartbeat) => void>();
+  #isStarted = false;
+  /** Whether a heartbeat with a read is on its way. */
+  #isWaiting = false;
+  #answeredMs = Number.NEGATIVE_INFINITY;
+
+  constructor(client: Client, options: HeartbeatOptions) {
+    this.#client = client;
+    this.#options = options;
+  }
+
+  /** `onError` gets the errors of plain heartbeats. Those of the others go to the caller of `read`. */
+  start(onError: (error: unknown) => void): void {
+    this.#isStarted = true;
+    void this.#plain.run(this.#options.signal, () => this.#sendPlain(), onError);
+  }
+
+  /** Reports the wish to shut down without waiting for the next heartbeat. */
+  wake(): void {
+    this.#plain.wake();
+  }
+
+  /** The read for the cache of the broker. */
+  readonly read: ReadUpdates = async (read) => {
+    const { brokerId, intervalMs, request } = this.#options;
+    if (!this.#isStarted || read.waitMs === 0) {
+      const waitMs = Math.min(read.waitMs, POLL_MS);
+      return (await this.#client.log.updates({ ...read, brokerId, waitMs })).value;
+    }
+    const updates = {
+      position: read.position ?? null,
+      wait_ms: Math.min(Math.ceil(intervalMs), read.waitMs),
+    };
+    const options = { signal: read.signal, maxTries: 1, timeoutMs: updates.wait_ms + RESPONSE_MS };
+    this.#isWaiting = true;
+    try {
+      const body = { ...request(), updates };
+      const { value: state } = await this.#client.brokers.heartbeat(brokerId, body, {
+        ...options,
+        tryTimeoutMs: options.timeoutMs,
+      });
+      this.#onResponse(state);
+      return state.updates as MetadataUpdates;
+    } finally {
+      this.#isWaiting = false;
+    }
+  };
+
+  /** Waits for the response to a heartbeat. Returns false if the time passes or the session ends before. */
+  async responseWith(
+    test: (state: KafkaBrokerHeartbeat) => boolean,
+    timeoutMs: number,
+  ): Promise<boolean> {
+    const found = new AbortController();
+    const listener = (state: KafkaBrokerHeartbeat) => test(state) && found.abort();
+    this.#listeners.add(listener);
+    await sleep(timeoutMs, AbortSignal.any([found.signal, this.#options.signal]));
+    this.#listeners.delete(listener);
+    return found.signal.aborted;
+  }
+
+  /** Sends a heartbeat if one is due. Returns the ms until the next check. */
+  async #sendPlain(): Promise<number> {
+    const { brokerId, intervalMs, signal } = this.#options;
+    const request = this.#options.request();
+    // A heartbeat with a read is answered only after a whole interval.
+    const leftMs = this.#answeredMs + (this.#isWaiting ? 1.5 : 1) * intervalMs - performance.now();
+    if (leftMs > 0 && !request.want_shut_down) return leftMs;
+    // A lost request must leave time for another one within the session.
+    const options = { signal, timeoutMs: Math.max(intervalMs, RESPONSE_MS) };
+    this.#onResponse((await this.#client.brokers.heartbeat(brokerId, request, options)).value);
+    return request.want_shut_down ? POLL_MS : intervalMs;
+  }
+
+  #onResponse(state: KafkaBrokerHeartbeat): void {
+    this.#answeredMs = performance.now();
+    for (const listener of this.#listeners) listener(state);
+  }
+}

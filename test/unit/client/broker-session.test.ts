@@ -1,0 +1,100 @@
+/** `BrokerSession` with prepared responses: its deadline, and its heartbeats while requests fail or stall. Time is virtual. */
+
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { sleep } from "../../../client/http/backoff.ts";
+import { BrokerSession, QuorateClient } from "../../../client/quorate-client.ts";
+import { failure, json, silent } from "./fake-gateway.ts";
+
+beforeEach(() => void vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] }));
+afterEach(() => void vi.useRealTimers());
+
+type Kind = "registration" | "read" | "heartbeat" | "heartbeat with read";
+type Faults = Partial<Record<Kind, (signal: AbortSignal) => Response | Promise<Response>>>;
+
+function kindOf(url: string, body: { updates?: object }): Kind {
+  if (url.endsWith("/heartbeats")) return body.updates ? "heartbeat with read" : "heartbeat";
+  return url.endsWith("/brokers") ? "registration" : "read";
+}
+
+/** A session in a cluster without changes. */
+function sessionWith(faults: Faults = {}) {
+  const cluster = { faults, requests: [] as Kind[], errors: [] as unknown[] };
+  const fetch = async (url: string, init: RequestInit) => {
+    const body = JSON.parse((init.body as string | undefined) ?? "{}");
+    const kind = kindOf(url, body);
+    cluster.requests.push(kind);
+    const fault = cluster.faults[kind];
+    if (fault) return fault(init.signal as AbortSignal);
+    await sleep(body.updates?.wait_ms ?? Number(new URL(url).searchParams.get("wait_ms")));
+    const updates = {
+      position: "5",
+      has_more: false,
+      events: [{ type: "COMMIT", offset: 5, position: "5" }],
+    };
+    if (kind === "registration") return Response.json({ broker_epoch: 5, log_dirs: [] });
+    return Response.json(kind === "read" ? updates : { is_fenced: false, updates });
+  };
+  const session = new BrokerSession(
+    new QuorateClient({ url: "http://gateway.test", clusterId: "c", fetch }),
+    {
+      brokerId: 1,
+      listeners: [],
+      store: { read: () => null, write: () => undefined },
+      onReplica: () => undefined,
+      onRemoved: () => undefined,
+      onError: (error) => cluster.errors.push(error),
+    },
+  );
+  return { cluster, session };
+}
+
+async function running() {
+  const created = sessionWith();
+  await Promise.all([created.session.start(), vi.advanceTimersByTimeAsync(1000)]);
+  created.cluster.requests.length = 0;
+  return created;
+}
+
+test("an idle session makes one request in each interval", async () => {
+  const { cluster } = await running();
+  await vi.advanceTimersByTimeAsync(20_000);
+  expect([cluster.requests, cluster.errors]).toEqual([Array(10).fill("heartbeat with read"), []]);
+});
+
+test("a session whose reads stall sends plain heartbeats, and reports its stale metadata", async () => {
+  const { cluster } = await running();
+  cluster.faults = { read: silent, "heartbeat with read": silent };
+  await vi.advanceTimersByTimeAsync(12_000);
+  expect(cluster.requests.filter((kind) => kind === "heartbeat")).toHaveLength(4);
+  expect(cluster.errors).toMatchObject([{ reason: "stale" }]);
+});
+
+test.each([401, 403])("a running session reports the status %i, and continues", async (status) => {
+  const { cluster, session } = await running();
+  const refusal = failure(status, status);
+  cluster.faults = { read: refusal, heartbeat: refusal, "heartbeat with read": refusal };
+  await vi.advanceTimersByTimeAsync(70_000);
+  expect([cluster.errors[0], session.cache.isStale]).toMatchObject([{ status }, true]);
+  cluster.faults = {};
+  await vi.advanceTimersByTimeAsync(5000);
+  expect([cluster.requests.at(-1), session.cache.isStale]).toEqual(["heartbeat with read", false]);
+});
+
+test.each<[string, Faults, object]>([
+  ["an id in use", { registration: failure(409, 40904) }, { errorCode: 40904 }],
+  ["a refusing proxy", { registration: json("denied", { status: 403 }) }, { status: 403 }],
+  ["a refused image", { read: failure(403, 40301) }, { errorCode: 40301 }],
+  ["lost heartbeats", { heartbeat: silent, "heartbeat with read": silent }, { status: null }],
+])("with %s, the start fails at its deadline", async (_, faults, expected) => {
+  const onFailure = vi.fn();
+  sessionWith(faults).session.start().catch(onFailure);
+  await vi.advanceTimersByTimeAsync(59_999);
+  expect(onFailure).not.toHaveBeenCalled();
+  await vi.advanceTimersByTimeAsync(1);
+  expect(onFailure.mock.calls).toMatchObject([[expected]]);
+});
+
+test("the start fails at once if the cluster refuses the token", async () => {
+  const { session } = sessionWith({ registration: failure(401, 40101) });
+  await expect(session.start()).rejects.toMatchObject({ status: 401 });
+});

@@ -1,0 +1,149 @@
+/** The route with which a broker on HTTP keeps its session (BrokerHeartbeat, KIP-631), and gets its metadata. */
+
+import * as v from "valibot";
+import type { RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
+import type { HeartbeatWait } from "../../../src/state/brokers/heartbeat-wait.ts";
+import { unavailable } from "../http/kafka-error.ts";
+import { responseBody } from "../routing/bodies.ts";
+import { boolean, fields, integer } from "../routing/input.ts";
+import { brokerId } from "../routing/parameters.ts";
+import { CLUSTER_ACTION, type Route, route } from "../routing/route.ts";
+import { updatesJson, watchPosition } from "../routing/updates.ts";
+import { BROKER_SCHEMAS } from "../schemas/broker-schemas.ts";
+import { brokerEpoch, directories, requireAccepted, STALE_EPOCH } from "./broker-sessions.ts";
+import { BROKER } from "./brokers.ts";
+
+/** Leaves time for the next heartbeat within the default session. */
+const MAX_WAIT_MS = 5000;
+
+const heartbeatBody = fields({
+  broker_epoch: brokerEpoch,
+  current_metadata_offset: v.pipe(
+    integer(-1, Number.MAX_SAFE_INTEGER),
+    v.description(
+      "The last offset of the metadata that the broker has applied. Its own unfencing and the controlled shutdowns of other brokers wait for it.",
+    ),
+  ),
+  want_fence: v.optional(
+    v.pipe(
+      boolean,
+      v.description(
+        "Asks to be fenced, or to stay so. With want_shut_down, the shutdown does not wait for other brokers.",
+      ),
+    ),
+    false,
+  ),
+  want_shut_down: v.optional(
+    v.pipe(
+      boolean,
+      v.description("Asks for a controlled shutdown. Repeat it until should_shut_down is true."),
+    ),
+    false,
+  ),
+  offline_log_dirs: directories(
+    "The registered directories that have failed (KIP-858). Their replicas go offline.",
+  ),
+  cordoned_log_dirs: directories(
+    "The directories that get no new replicas (KIP-1066). Default: unchanged.",
+  ),
+  updates: v.optional(
+    v.pipe(
+      fields({
+        position: v.optional(v.nullable(watchPosition)),
+        wait_ms: v.optional(
+          v.pipe(
+            integer(0, MAX_WAIT_MS),
+            v.description("The ms to wait for a change. Use the interval of the heartbeats."),
+          ),
+          2000,
+        ),
+      }),
+      v.description("Asks for the next events of GET updates with this broker as the filter."),
+    ),
+  ),
+});
+
+/** The input of the call `write`. */
+function heartbeatWrite(id: number, body: v.InferOutput<typeof heartbeatBody>) {
+  const request: RequestInit<"brokerHeartbeat"> = {
+    brokerId: id,
+    brokerEpoch: BigInt(body.broker_epoch),
+    currentMetadataOffset: BigInt(body.current_metadata_offset),
+    wantFence: body.want_fence,
+    wantShutDown: body.want_shut_down,
+    offlineLogDirs: body.offline_log_dirs ?? [],
+    cordonedLogDirs: body.cordoned_log_dirs ?? null,
+  };
+  const { updates } = body;
+  const watch = updates && { position: updates.position || null, maxWaitMs: updates.wait_ms };
+  return { api: "brokerHeartbeat", body: request, ...(watch && { watch }) } as const;
+}
+
+function waitJson(id: number, wait: HeartbeatWait, wantsFence: boolean) {
+  if (wait.reason === "metadata") {
+    const { reason, brokerIds } = wait;
+    const message = brokerIds.includes(id)
+      ? `Broker ${id} stays fenced until it reports a current_metadata_offset of at least ${wait.offset}.`
+      : `The shutdown waits until these brokers report a current_metadata_offset of at least ${wait.offset}, or are fenced: ${brokerIds.join(", ")}.`;
+    return { reason, offset: wait.offset, broker_ids: brokerIds, message };
+  }
+  const next = wantsFence ? "a heartbeat without want_fence" : "its next heartbeat";
+  const message =
+    wait.reason === "partitions"
+      ? `The controller is still removing broker ${id} from its partitions. Continue the heartbeats.`
+      : `Broker ${id} only waits for ${next}.`;
+  return { reason: wait.reason, offset: null, broker_ids: [], message };
+}
+
+const heartbeat = route({
+  method: "POST",
+  path: `${BROKER}/heartbeats`,
+  operationId: "sendHeartbeat",
+  client: "brokers.heartbeat",
+  tag: "Brokers",
+  summary: "Send a broker heartbeat",
+  description:
+    "Send one every two seconds. A broker without a heartbeat for broker.session.timeout.ms (default: 9000) is fenced. With updates, the response waits for the next changes, so send the next heartbeat at once. The heartbeat counts even if that read is refused.",
+  params: { broker_id: brokerId },
+  body: heartbeatBody,
+  responses: {
+    200: { description: "The state of the broker.", schema: BROKER_SCHEMAS.KafkaBrokerHeartbeat },
+  },
+  errors: {
+    ...STALE_EPOCH,
+    41001:
+      "The cluster was restored to a time before this registration or position. The process keeps serving, and repeats the request.",
+    42901: "Too many brokers wait for updates. Retry later, or with a wait_ms of 0.",
+  },
+  permission: CLUSTER_ACTION,
+  noIdempotencyReason: "a heartbeat is safe to repeat.",
+  async handle(call) {
+    const { body, quorumClient } = call;
+    const id = call.params.broker_id;
+    const metadataOffset = body.current_metadata_offset;
+    const written = await quorumClient.call("write", heartbeatWrite(id, body));
+    const response = written.body as ResponseOf<"brokerHeartbeat">;
+    await requireAccepted(quorumClient, { id, epoch: body.broker_epoch }, response.errorCode);
+    const { isFenced, shouldShutDown } = response;
+    const isWaiting = !shouldShutDown && (isFenced || body.want_fence || body.want_shut_down);
+    const { wait = null } = isWaiting
+      ? await quorumClient.read({ what: "broker-session", brokerId: id, metadataOffset })
+      : {};
+    const state = {
+      ...call.links.item("KafkaBrokerHeartbeat", [["brokers", id]]),
+      is_caught_up: response.isCaughtUp,
+      is_fenced: isFenced,
+      should_shut_down: shouldShutDown,
+      waiting_for: wait && waitJson(id, wait, isFenced && body.want_fence),
+    };
+    if (body.updates === undefined) return call.ok(state);
+    const { events, position } = written;
+    if (events === undefined || position === undefined)
+      throw unavailable("The active controller has an older release, which sends no updates.");
+    const before = `${JSON.stringify(state).slice(0, -1)},"updates":`;
+    const json = responseBody(call.context, updatesJson({ events, position }, before, "}"));
+    return new Response(json, { headers: { "Content-Type": "application/json" } });
+  },
+});
+
+export const heartbeatRoutes: readonly Route[] = [heartbeat];

@@ -1,0 +1,139 @@
+/** Routes with which a client keeps a copy of the metadata: one finite read, and a stream that repeats it. */
+
+import * as v from "valibot";
+import {
+  isBehind,
+  MAX_WATCH_WAIT_MS,
+  MAX_WATCHED_TOPICS,
+} from "../../../src/controller/api/watch.ts";
+import { badRequest } from "../http/kafka-error.ts";
+import { admitted, responseBody } from "../routing/bodies.ts";
+import { CLUSTER } from "../routing/cluster-path.ts";
+import { integerText, text } from "../routing/input.ts";
+import { brokerId } from "../routing/parameters.ts";
+import { READ_CLUSTER, type Route, route } from "../routing/route.ts";
+import type { Call } from "../routing/route-context.ts";
+import { updatesJson, watchPosition } from "../routing/updates.ts";
+import { LOG_SCHEMAS } from "../schemas/log-schemas.ts";
+import { watchStream } from "../streams/watch-stream.ts";
+import { eventResponse } from "./log.ts";
+
+const filterQuery = {
+  broker: v.optional(
+    v.pipe(
+      brokerId,
+      v.description(
+        "Send only brokers, features, the configs of this broker, and the partitions with a replica on it, with their topics and topic configs.",
+      ),
+    ),
+  ),
+  topics: v.optional(
+    v.pipe(
+      text(8000),
+      v.description(
+        `Send only brokers, features, and these topics with their partitions and configs: up to ${MAX_WATCHED_TOPICS} names, separated by commas.`,
+      ),
+    ),
+  ),
+};
+
+interface FilterQuery {
+  readonly broker?: number | undefined;
+  readonly topics?: string | undefined;
+}
+
+const INVALID_TOPICS = {
+  400: `topics has an invalid name, or more than ${MAX_WATCHED_TOPICS} names.`,
+};
+
+/** Throws 400 for an invalid list. */
+function watchedTopics(list: string | undefined): string[] | null {
+  const names = list?.split(",") ?? null;
+  if (names === null || (names.length <= MAX_WATCHED_TOPICS && names.every(isTopicName)))
+    return names;
+  throw badRequest(
+    `Invalid query parameter "topics". Allowed: 1 to ${MAX_WATCHED_TOPICS} topic names, separated by commas.`,
+  );
+}
+
+function isTopicName(name: string): boolean {
+  return /^[\w.-]{1,249}$/.test(name);
+}
+
+/** Returns the function that reads the part after a position. */
+function readerOf({ context, quorumClient, query }: Call<unknown, FilterQuery, unknown>) {
+  const filter = { brokerId: query.broker ?? null, topics: watchedTopics(query.topics) };
+  return (position: string | null, maxWaitMs: number) => {
+    if (!isBehind(position)) return quorumClient.call("watch", { filter, position, maxWaitMs });
+    const read = () => quorumClient.call("watch", { filter, position, maxWaitMs: 0 });
+    return admitted(context, read, { isOfBroker: filter.brokerId !== null });
+  };
+}
+
+const updates = route({
+  method: "GET",
+  path: `${CLUSTER}/updates`,
+  operationId: "readUpdates",
+  client: null,
+  tag: "Log",
+  summary: "Read the next part of the metadata or of its changes",
+  description:
+    "Repeat it with the position of each response. IMAGE begins a new copy, an item is added or replaces the one with its key, and DELETED removes one. Apply the events together at the next COMMIT, which can be in a later response. With topics, it suffices to have DESCRIBE on the cluster, and DESCRIBE and DESCRIBE_CONFIGS on these topics.",
+  query: {
+    position: v.optional(watchPosition),
+    wait_ms: v.optional(
+      integerText(0, MAX_WATCH_WAIT_MS, "The ms to wait for a selected change when there is none."),
+      "0",
+    ),
+    ...filterQuery,
+  },
+  responses: { 200: { description: "The next events.", schema: LOG_SCHEMAS.MetadataUpdates } },
+  errors: {
+    ...INVALID_TOPICS,
+    41001: "The position is from a lost history: the cluster was restored or created again.",
+    42901: "Too many reads wait. Retry later, or read without waiting.",
+  },
+  permission: READ_CLUSTER,
+  async handle(call) {
+    const part = await readerOf(call)(call.query.position || null, call.query.wait_ms);
+    const headers = { "Content-Type": "application/json" };
+    return new Response(responseBody(call.context, updatesJson(part)), { headers });
+  },
+});
+
+const watch = route({
+  method: "GET",
+  path: `${CLUSTER}/watch`,
+  operationId: "watchMetadata",
+  client: null,
+  tag: "Log",
+  summary: "Receive the metadata and then its changes, as Server-Sent Events",
+  description:
+    "Sends the events of GET updates in one stream, with the same permissions. The stream can end at any time: keep the events so far, and reconnect with Last-Event-ID, as browsers do. A proxy that buffers responses holds the events back.",
+  query: filterQuery,
+  headers: {
+    "Last-Event-ID":
+      "The last id that the client has received, or the offset of its copy. The stream continues there, or begins with an image if the log was cleaned up to a later offset.",
+  },
+  responses: {
+    200: {
+      description: "Events. The schema is that of their data.",
+      schema: LOG_SCHEMAS.WatchEvent,
+      mediaType: "text/event-stream",
+      headers: { "X-Accel-Buffering": "no, for nginx." },
+    },
+  },
+  errors: INVALID_TOPICS,
+  permission: READ_CLUSTER,
+  async handle(call) {
+    const id = call.context.req.header("last-event-id") ?? "";
+    if (!v.is(watchPosition, id))
+      throw badRequest(
+        "Invalid Last-Event-ID. Allowed: an id of a watch, or the offset of a COMMIT event.",
+      );
+    const parts = await watchStream(call.quorumClient.timers, readerOf(call), id || null);
+    return eventResponse(call, parts);
+  },
+});
+
+export const watchRoutes: readonly Route[] = [updates, watch];

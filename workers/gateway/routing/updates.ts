@@ -1,0 +1,27 @@
+/** The input and the JSON of the read by which a client watches the metadata, in a request of its own or in a heartbeat. */
+
+import * as v from "valibot";
+import { concatBytes } from "../../../src/base/concat-bytes.ts";
+import { isBehind, type WatchPart } from "../../../src/controller/api/watch.ts";
+import { parsePosition } from "../../../src/controller/watch/watch-position.ts";
+import { SIZE } from "../../../src/limits/limits.ts";
+import { text } from "./input.ts";
+
+const encoder = new TextEncoder();
+
+export const watchPosition = v.pipe(
+  text(SIZE.httpUrlBytes),
+  v.check(
+    (position) => position === "" || parsePosition(position) !== null,
+    "must be the position of a response or of an event, or the offset of a copy",
+  ),
+  v.description(
+    "The position of the previous response with the same filter, or the offset of a copy. Without one, the events begin with an image.",
+  ),
+);
+
+/** The JSON of `MetadataUpdates` between two texts. The events are only copied. */
+export function updatesJson({ events, position }: WatchPart, before = "", after = ""): Uint8Array {
+  const start = `${before}{"position":"${position}","has_more":${isBehind(position)},"events":[`;
+  return concatBytes([encoder.encode(start), events, encoder.encode(`]}${after}`)]);
+}
