@@ -1,9 +1,9 @@
 /**
- * Three etcd members from Debian's package, which is downloaded once into the cache folder. Requests use etcd's HTTP
+ * Three etcd members from the PATH, or else from Debian's package, which is downloaded once into the cache folder. Requests use etcd's HTTP
  * gateway.
  */
 
-import { type ChildProcess, execFileSync, spawn } from "node:child_process";
+import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -42,7 +42,7 @@ const ASK_TIMEOUT_MS = 500;
 export function etcdProgram(): string {
   const folder = join(cacheFolder(), "etcd");
   const program = join(folder, "usr/bin/etcd");
-  if (existsSync("/usr/bin/etcd")) return "/usr/bin/etcd";
+  if (spawnSync("etcd", ["--version"]).status === 0) return "etcd";
   if (existsSync(program)) return program;
   mkdirSync(cacheFolder(), { recursive: true });
   const work = mkdtempSync(join(cacheFolder(), "fetching-etcd-"));

@@ -1,8 +1,9 @@
 /**
- * `npm run bench -- watch`: brokers on the HTTP API register, watch their metadata and send heartbeats. It measures how long a new
- * topic takes from its request to the last watcher, and counts the heartbeats and streams that fail.
+ * `npm run bench -- watch`: brokers on the HTTP API register, and get their metadata with their heartbeats. It measures how long a new
+ * topic takes from its request to the last watcher, and counts the heartbeats and reads that fail.
  */
 
+import { once } from "node:events";
 import { Agent, type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
 import { parseArgs } from "node:util";
@@ -11,11 +12,11 @@ import { Quorate } from "../../harness/quorate.ts";
 import { waitMs } from "../../harness/wait.ts";
 
 const FIRST_BROKER_ID = 101;
-/** The brokers that start at the same time. */
-const STARTING = 10;
-const TOPIC_INTERVAL_MS = 700;
-/** Longer than any COMMIT event. */
-const TAIL_CHARACTERS = 128;
+/** The registrations at the same time. */
+const STARTING = 50;
+const TOPIC_INTERVAL_MS = 1500;
+/** Longer than the fields before the events. */
+const HEAD_BYTES = 2048;
 
 const { values } = parseArgs({
   options: {
@@ -26,8 +27,6 @@ const { values } = parseArgs({
     spread: { type: "boolean", default: false },
     /** Kafka's default. */
     "heartbeat-ms": { type: "string", default: "2000" },
-    /** Each broker watches while the later ones join. Otherwise the watches begin when all have joined. */
-    "watch-early": { type: "boolean", default: false },
   },
 });
 
@@ -57,7 +56,8 @@ async function startTarget(): Promise<Target> {
 
 const target = await startTarget();
 const failures = new Map<string, number>();
-const heartbeatsMs: number[] = [];
+/** The times between the responses to the heartbeats of a broker. */
+const gapsMs: number[] = [];
 let isOver = false;
 
 function countFailure(what: string, error: unknown): void {
@@ -74,8 +74,8 @@ class Connection {
     this.#url = target.urls[index % target.urls.length] ?? "";
   }
 
-  async send(path: string, body: object | null, more = {}): Promise<IncomingMessage> {
-    const headers = { ...target.headers, "Content-Type": "application/json", ...more };
+  async send(path: string, body: object | null): Promise<IncomingMessage> {
+    const headers = { ...target.headers, "Content-Type": "application/json" };
     const options = { method: body === null ? "GET" : "POST", agent: this.#agent, headers };
     const response = await new Promise<IncomingMessage>((resolve, reject) =>
       request(this.#url + path, options, resolve)
@@ -91,71 +91,69 @@ class Connection {
   }
 }
 
+/** Makes the requests of a `BrokerSession` without a WebSocket, but does not parse the events. */
 class Broker extends Connection {
   offset = -1;
   isFenced = true;
   /** When `offset` was reached. */
   updatedMs = 0;
+  #position = "";
+  #hasMore = true;
+  #answeredMs: number | null = null;
 
-  async start(broker_id: number): Promise<void> {
+  async register(broker_id: number): Promise<void> {
     const listeners = [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092 }];
-    const { broker_epoch } = JSON.parse(
-      await text(await this.send("/brokers", { broker_id, listeners })),
-    );
-    await this.#heartbeat(broker_id, broker_epoch);
-    void this.#keepAlive(broker_id, broker_epoch);
+    const response = await this.send("/brokers", {
+      broker_id,
+      listeners,
+      log_dirs: [crypto.randomUUID()],
+    });
+    void this.#run(broker_id, JSON.parse(await text(response)).broker_epoch);
   }
 
-  /** One heartbeat at a time, as a real broker sends them. Otherwise an overloaded machine never recovers. */
-  async #keepAlive(id: number, brokerEpoch: number): Promise<void> {
-    for (await waitMs(HEARTBEAT_INTERVAL_MS); !isOver; await waitMs(HEARTBEAT_INTERVAL_MS))
-      await this.#heartbeat(id, brokerEpoch);
-  }
-
-  /** Resolves when the broker has its image. */
-  async startWatch(id: number): Promise<void> {
-    void this.#watch(id);
-    while (this.offset < 0) await waitMs(10);
+  async #run(id: number, brokerEpoch: number): Promise<void> {
+    while (!isOver) {
+      const isDue =
+        this.offset >= 0 && performance.now() - (this.#answeredMs ?? 0) > HEARTBEAT_INTERVAL_MS;
+      const what = this.#hasMore && !isDue ? "read" : "heartbeat";
+      try {
+        if (what === "heartbeat") await this.#heartbeat(id, brokerEpoch);
+        else
+          await this.#take(
+            await this.send(`/updates?broker=${id}&position=${this.#position}`, null),
+          );
+      } catch (error) {
+        // A read that gets no turn is only delayed.
+        if (what === "heartbeat" || !String(error).includes("429")) countFailure(what, error);
+        await waitMs(1000);
+      }
+    }
   }
 
   async #heartbeat(id: number, broker_epoch: number): Promise<void> {
-    const startMs = performance.now();
-    try {
-      const body = { broker_epoch, current_metadata_offset: Math.max(this.offset, broker_epoch) };
-      this.isFenced = JSON.parse(
-        await text(await this.send(`/brokers/${id}/heartbeats`, body)),
-      ).is_fenced;
-      heartbeatsMs.push(performance.now() - startMs);
-      if (this.isFenced) countFailure("heartbeat", "the broker is fenced");
-    } catch (error) {
-      countFailure("heartbeat", error);
-    }
+    const updates = { position: this.#position, wait_ms: HEARTBEAT_INTERVAL_MS };
+    const body = { broker_epoch, current_metadata_offset: this.offset, updates };
+    const head = await this.#take(await this.send(`/brokers/${id}/heartbeats`, body));
+    this.isFenced = /"is_fenced":(\w+)/.exec(head)?.[1] === "true";
+    if (this.#answeredMs !== null) gapsMs.push(performance.now() - this.#answeredMs);
+    this.#answeredMs = performance.now();
   }
 
-  async #watch(id: number): Promise<void> {
-    for (let lastId = ""; !isOver; await waitMs(100)) {
-      try {
-        let tail = "";
-        for await (const chunk of await this.send(`/watch?broker=${id}`, null, {
-          "Last-Event-ID": lastId,
-        })) {
-          tail = (tail + (chunk as Buffer).subarray(-TAIL_CHARACTERS).toString()).slice(
-            -TAIL_CHARACTERS,
-          );
-          if (/(^|\n): (?!heartbeat).*\n\n$/.test(tail))
-            countFailure("stream", tail.split("\n").at(-3));
-          const found = /id: ((\d+)\S*)\n.*\n\n$/.exec(tail);
-          if (found === null) continue;
-          [lastId, this.offset, this.updatedMs] = [
-            found[1] ?? "",
-            Number(found[2]),
-            performance.now(),
-          ];
-        }
-      } catch (error) {
-        countFailure("stream", error);
-      }
+  /** Returns the beginning of the response. */
+  async #take(response: IncomingMessage): Promise<string> {
+    let head = "";
+    response.on("data", (chunk: Buffer) => {
+      if (head.length < HEAD_BYTES) head += chunk.toString("latin1", 0, HEAD_BYTES);
+    });
+    await once(response, "end");
+    const [, position = "", hasMore] = /"position":"([^"]+)","has_more":(\w+)/.exec(head) ?? [];
+    this.#hasMore = hasMore === "true";
+    if (!this.#hasMore && position !== this.#position) {
+      this.offset = Number.parseInt(position, 10);
+      this.updatedMs = performance.now();
     }
+    this.#position = position;
+    return head;
   }
 }
 
@@ -168,31 +166,24 @@ function summary(timesMs: readonly number[]): string {
 const brokers = Array.from({ length: Number(values.brokers) }, (_, index) => new Broker(index));
 const administrator = new Connection(0);
 
-async function forEachBroker(run: (broker: Broker, id: number) => Promise<void>): Promise<void> {
+/** Resolves when all brokers are unfenced, and know that of each other. */
+async function joinAll(): Promise<void> {
   const waiting = brokers.entries();
-  const runNext = async () => {
-    for (const [index, broker] of waiting) {
-      await run(broker, FIRST_BROKER_ID + index);
-      if (index % 200 === 199)
-        console.log(
-          `${(performance.now() / 1000).toFixed(0)} s: broker ${index + 1}, ${failures.size} kinds of failures`,
-        );
-    }
+  const registerNext = async () => {
+    for (const [index, broker] of waiting) await broker.register(FIRST_BROKER_ID + index);
   };
-  await Promise.all(Array.from({ length: STARTING }, runNext));
+  await Promise.all(Array.from({ length: STARTING }, registerNext));
+  while (brokers.some(({ isFenced, offset }) => isFenced || offset !== brokers[0]?.offset))
+    await waitMs(50);
 }
 
 try {
   const startMs = performance.now();
-  await forEachBroker(async (broker, id) => {
-    await broker.start(id);
-    if (values["watch-early"]) await broker.startWatch(id);
-  });
-  if (!values["watch-early"]) await forEachBroker((broker, id) => broker.startWatch(id));
+  await joinAll();
   console.log(
     `${brokers.length} brokers joined in ${((performance.now() - startMs) / 1000).toFixed(1)} s`,
   );
-  console.log(`heartbeats while joining: ${summary(heartbeatsMs.splice(0))}`);
+  console.log(`between heartbeats while joining: ${summary(gapsMs.splice(0))}`);
   const delaysMs: number[] = [];
   for (let index = 0; index < Number(values.topics); index++) {
     await waitMs(TOPIC_INTERVAL_MS);
@@ -214,7 +205,7 @@ try {
     delaysMs.push(Math.max(...brokers.map(({ updatedMs }) => updatedMs)) - sentMs);
   }
   console.log(`from the request for a topic to the last watcher: ${summary(delaysMs)}`);
-  console.log(`heartbeats: ${summary(heartbeatsMs)}`);
+  console.log(`between heartbeats: ${summary(gapsMs)}`);
   console.log("failures:", failures.size === 0 ? "none" : failures);
   process.exitCode = failures.size === 0 ? 0 : 1;
 } finally {

@@ -20,6 +20,7 @@ function kindOf(url: string, body: { updates?: object }): Kind {
 function sessionWith(faults: Faults = {}) {
   const cluster = { faults, requests: [] as Kind[], errors: [] as unknown[] };
   const fetch = async (url: string, init: RequestInit) => {
+    if (url.endsWith("/metadata/id")) return Response.json({ id: "c" });
     const body = JSON.parse((init.body as string | undefined) ?? "{}");
     const kind = kindOf(url, body);
     cluster.requests.push(kind);
