@@ -93,7 +93,7 @@ export const SIZE = {
 export const WORK = {
   /** The work that a controller does without a break, in units of about 8 microseconds. Longer work is divided into steps, so that heartbeats and other clients are served in between. */
   eventUnits: 2000,
-  /** How long an HTTP read waits behind expensive reads of its own principal. Then it gets `REQUEST_TIMED_OUT`. */
+  /** How long an HTTP read waits behind expensive reads of its own principal. Then it gets 429. */
   readBacklogMs: 2000,
   /** The total work for one change or one Kafka read, in the same units: about ten seconds. A request that needs more fails with `POLICY_VIOLATION`, and changes nothing. */
   requestUnits: 1_250_000,

@@ -188,6 +188,7 @@ class Requests {
       const response = await gateway(withUnbufferedBody(request, incoming), () =>
         outgoing.destroy(),
       );
+      if (endsConnection(response)) outgoing.setHeader("Connection", "close");
       if (!outgoing.destroyed) return response;
       await response.body?.cancel();
       return new Response();
@@ -204,6 +205,14 @@ class Requests {
     if (count === 0) this.#abandoned.delete(network);
     else this.#abandoned.set(network, count);
   }
+}
+
+/**
+ * A load balancer chooses a controller for each connection. One that is cut off from the quorum responds with 503 and ends its event
+ * streams, and its clients would return to it on the same connection.
+ */
+function endsConnection({ status, headers }: Response): boolean {
+  return status === 503 || headers.get("Content-Type") === "text/event-stream";
 }
 
 /** Node would send 408 also on an unused connection, where a client can take it for the response to its first request. */

@@ -8,7 +8,8 @@ import type { Task } from "../scheduling/task-queue.ts";
 
 type Reply = (reply: ApiFailure) => void;
 
-const OVERLOADED = "The read has waited too long behind other reads of its principal.";
+/** The gateway would repeat a read with REQUEST_TIMED_OUT at once, and look for another leader. */
+const OVERLOADED: ApiFailure = { kind: "throttled", retryAfterMs: 1000 };
 
 /** Queues a read that needs no read barrier. */
 export function scheduleRead(
@@ -35,6 +36,6 @@ export function timingOut(
   if (caller.kind === "gateway") return undefined;
   return () => {
     metrics.exceededLimits["request-rate"] += 1;
-    reply({ kind: "refused", error: "REQUEST_TIMED_OUT", message: OVERLOADED });
+    reply(OVERLOADED);
   };
 }

@@ -292,3 +292,12 @@ test.each([
   expect([response.split(" ")[1], seen.length]).toEqual([status, status === "200" ? 1 : 0]);
   expect(response).not.toContain("secret");
 });
+
+test.each([
+  [{ status: 503 }, "close"],
+  [{ headers: { "Content-Type": "text/event-stream" } }, "close"],
+  [{ status: 429 }, "keep-alive"],
+])("a response with %j has the header Connection: %s", async (init, expected) => {
+  const { url } = await started({ gateway: () => new Response("", init) });
+  expect((await fetch(url)).headers.get("Connection")).toBe(expected);
+});

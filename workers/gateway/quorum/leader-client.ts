@@ -65,6 +65,8 @@ export type LeaderOutcome =
   | { readonly kind: "not-formatted" }
   /** No active controller was found in time. Nothing was changed. */
   | { readonly kind: "no-leader" }
+  /** The platform has refused a read because a controller has too many calls, and no other one is active. */
+  | { readonly kind: "overloaded" }
   /** The write was sent and its reply was lost. */
   | { readonly kind: "unknown" };
 
@@ -82,6 +84,8 @@ interface Search {
   /** Whether a write was sent that may have taken effect. */
   isUncertain: boolean;
   hasMetWake: boolean;
+  /** Retries would add to the overload of a Durable Object, so the current round is the last one. */
+  hasMetOverload: boolean;
   /** Null until an attempt has failed. */
   parked: ParkedReplies | null;
 }
@@ -123,6 +127,7 @@ export class LeaderClient {
       backoffMs: minBackoffMs,
       isUncertain: false,
       hasMetWake: false,
+      hasMetOverload: false,
       parked: null,
     };
     for (;;) {
@@ -130,14 +135,15 @@ export class LeaderClient {
       if (leftMs <= 0) return { kind: search.isUncertain ? "unknown" : "no-leader" };
       const id = this.#next(search);
       if (id === null) {
-        if (this.#isUnformatted(search)) return { kind: "not-formatted" };
+        const outcome = this.#outcomeOfRound(search);
+        if (outcome !== null) return outcome;
         await this.#backOff(search, leftMs);
         continue;
       }
       const maxWaitMs = maxWaitMsOf(request);
       const timeoutMs = Math.min(perTryMs, leftMs) + maxWaitMs;
       const sentMs = this.#timers.nowMs();
-      const reply = await this.#try(id, search.isUncertain ? asRetry(request) : request, timeoutMs);
+      const reply = await this.#try(id, request, timeoutMs, search);
       const elapsedMs = Math.max(this.#timers.nowMs() - sentMs, 0);
       const waitedMs = Math.min(elapsedMs, maxWaitMs);
       // Neither a wait for a change counts, nor the time for which this process was suspended, which has delayed its timer.
@@ -173,8 +179,11 @@ export class LeaderClient {
     return first ?? ids[0] ?? null;
   }
 
-  #isUnformatted(search: Search): boolean {
-    return this.#directory.ids().every((id) => search.unformatted.has(id));
+  /** Null if another round may find the active controller. */
+  #outcomeOfRound({ unformatted, hasMetOverload, isUncertain }: Search): LeaderOutcome | null {
+    if (this.#directory.ids().every((id) => unformatted.has(id))) return { kind: "not-formatted" };
+    if (!hasMetOverload) return null;
+    return { kind: isUncertain ? "unknown" : "overloaded" };
   }
 
   async #backOff(search: Search, leftMs: number): Promise<void> {
@@ -190,7 +199,12 @@ export class LeaderClient {
   }
 
   /** Returns null without a reply: it was lost, timed out, or the others have another leader or are parked. */
-  #try(id: number, request: ApiRequest, timeoutMs: number): Promise<ApiReply | null> {
+  #try(
+    id: number,
+    request: ApiRequest,
+    timeoutMs: number,
+    search: Search,
+  ): Promise<ApiReply | null> {
     return new Promise((resolve) => {
       let isAbandoned = false;
       const stop = probeForNewLeader(id, timeoutMs, {
@@ -209,7 +223,12 @@ export class LeaderClient {
         stop();
         resolve(reply);
       };
-      this.#directory.call(id, request, () => isAbandoned).then(onReply, () => onReply(null));
+      const onError = (error: { readonly overloaded?: boolean } | undefined): void => {
+        search.hasMetOverload ||= error?.overloaded === true;
+        onReply(null);
+      };
+      const sent = search.isUncertain ? asRetry(request) : request;
+      this.#directory.call(id, sent, () => isAbandoned).then(onReply, onError);
     });
   }
 

@@ -40,6 +40,8 @@ export function replyOf(outcome: LeaderOutcome): ApiReply {
       throw new NotFormattedError();
     case "no-leader":
       throw unavailable("No active controller. Nothing was changed.");
+    case "overloaded":
+      throw unavailable("A controller is overloaded. Nothing was changed.");
     case "unknown":
       throw outcomeUnknown();
   }

@@ -62,7 +62,7 @@ test.each([
     }),
   ],
 ])(
-  "a read overtakes a burst of reads with the reply %s, whose rest times out",
+  "a read overtakes a burst of reads with the reply %s, whose rest is throttled",
   (success, expensive) => {
     const { kind, overtaken, outcomes } = compete(expensive, {
       kind: "read",
@@ -70,7 +70,7 @@ test.each([
     });
     expect(kind).toBe("result");
     expect(overtaken).toBeGreaterThan(BURST - 10);
-    expect(outcomes()).toEqual(new Set([success, "refused"]));
+    expect(outcomes()).toEqual(new Set([success, "throttled"]));
   },
 );
 

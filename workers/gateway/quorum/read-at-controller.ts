@@ -1,0 +1,32 @@
+/** A read at one controller, which need not be active. It tells a busy controller from one that is down. */
+
+import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
+import { WORK } from "../../../src/limits/limits.ts";
+import { type Timers, withDeadline } from "../../bindings/timers.ts";
+import type { ControllerDirectory } from "./controller-directory.ts";
+
+/** Longer than a controller waits for an offset that it does not have yet. */
+const PROBE_AFTER_MS = 1100;
+const PROBE_TIMEOUT_MS = 400;
+/** By then a busy controller has answered or refused the read. */
+const BUSY_TIMEOUT_MS = 2 * WORK.readBacklogMs;
+
+/** Returns null when another controller should be tried. While this one still computes the read, that would double the work. */
+export async function readAtController(
+  { directory, timers }: { readonly directory: ControllerDirectory; readonly timers: Timers },
+  id: number,
+  request: ApiRequest,
+): Promise<ApiReply | null> {
+  let isAbandoned = false;
+  const call = directory.call(id, request, () => isAbandoned).catch(() => null);
+  const awaitIfAlive = async (): Promise<ApiReply | null> => {
+    const status = directory.call(id, { kind: "status" });
+    await withDeadline(timers, PROBE_TIMEOUT_MS, Promise.race([call, status]));
+    return withDeadline(timers, BUSY_TIMEOUT_MS, call);
+  };
+  const reply = await withDeadline(timers, PROBE_AFTER_MS, call)
+    .catch(awaitIfAlive)
+    .catch(() => null);
+  isAbandoned = true;
+  return reply?.kind === "not-formatted" ? null : reply;
+}
