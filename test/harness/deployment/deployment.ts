@@ -15,6 +15,7 @@ import { ABORT_PATH, USAGE_PATH, type Usage } from "./usage.ts";
 const ENTRY = fileURLToPath(new URL("./metered-worker.ts", import.meta.url));
 const LIMITED_ENTRY = fileURLToPath(new URL("./limited-worker.ts", import.meta.url));
 const POLL_MS = 20;
+const MAIN_WORKER = "quorate";
 
 export interface DeploymentOptions {
   readonly controllerCount: number;
@@ -24,6 +25,8 @@ export interface DeploymentOptions {
   /** The folder of the storage; a temporary one if absent. */
   readonly folder?: string;
   readonly inspectorPort?: number;
+  /** The isolates of the gateway. The first one also has the objects. Default: 1. */
+  readonly gatewayCount?: number;
   /** Limits the database of each controller, in pages of 4 KiB. Such a deployment counts no usage. */
   readonly maxPages?: number;
 }
@@ -80,35 +83,58 @@ export function accessTo(
   };
 }
 
+/** Copies of the Worker that use its objects, each with a port of its own. */
+function furtherGateways<Worker extends object>(worker: Worker, length: number) {
+  const objects = Object.entries(WORKER_OPTIONS.durableObjects).map(
+    ([binding, object]) => [binding, { ...object, scriptName: MAIN_WORKER }] as const,
+  );
+  return Array.from({ length }, (_, index) => ({
+    ...worker,
+    name: `gateway-${index}`,
+    durableObjects: Object.fromEntries(objects),
+    unsafeDirectSockets: [{ port: 0 }],
+  }));
+}
+
 /** Resolves when the gateway listens on loopback. The cluster exists only if `folder` has one. */
 export async function deploy(options: DeploymentOptions) {
   const { controllerCount, properties = {}, folder, inspectorPort, maxPages } = options;
   script ??= bundleWorker(ENTRY);
   const bootstrapToken = newSecret();
   const log = new DeploymentLog();
+  const worker = {
+    script: await script,
+    ...WORKER_OPTIONS,
+    ...(maxPages !== undefined && {
+      script: await bundleWorker(LIMITED_ENTRY),
+      compatibilityFlags: [...WORKER_OPTIONS.compatibilityFlags, "experimental"],
+    }),
+    bindings: {
+      ...(maxPages !== undefined && { MAX_PAGES: maxPages }),
+      BOOTSTRAP_TOKEN: bootstrapToken,
+      CONTROLLER_COUNT: String(controllerCount),
+      ...(options.controllerIds && { CONTROLLER_IDS: options.controllerIds }),
+      CONTROLLER_PROPERTIES: properties,
+    },
+  };
+  const gateways = furtherGateways(worker, (options.gatewayCount ?? 1) - 1);
   const miniflare = new Miniflare({
     ...convertV4MiniflareOptions({
-      script: await script,
-      ...WORKER_OPTIONS,
-      ...(maxPages !== undefined && {
-        script: await bundleWorker(LIMITED_ENTRY),
-        compatibilityFlags: [...WORKER_OPTIONS.compatibilityFlags, "experimental"],
-      }),
-      bindings: {
-        ...(maxPages !== undefined && { MAX_PAGES: maxPages }),
-        BOOTSTRAP_TOKEN: bootstrapToken,
-        CONTROLLER_COUNT: String(controllerCount),
-        ...(options.controllerIds && { CONTROLLER_IDS: options.controllerIds }),
-        CONTROLLER_PROPERTIES: properties,
-      },
+      ...worker,
+      // The name is part of the paths in the storage, which other tests know.
+      ...(gateways.length > 0 && { workers: [{ ...worker, name: MAIN_WORKER }, ...gateways] }),
       ...(inspectorPort !== undefined && { inspectorPort }),
       handleStructuredLogs: ({ message }: { readonly message: string }) => log.add(message),
     }),
     ...(folder !== undefined && { resourcePersistencePath: folder }),
   });
   const { origin: url } = await miniflare.ready;
+  const furtherUrls = await Promise.all(
+    gateways.map(({ name }) => miniflare.unsafeGetDirectURL(name)),
+  );
   return {
     ...accessTo(url, bootstrapToken, log, controllerCount),
+    gatewayUrls: [url, ...furtherUrls.map(({ origin }) => origin)],
     /** The usage since the previous call. */
     takeUsage: async () => (await (await fetch(url + USAGE_PATH)).json()) as Usage,
     /** Restarts the object of a controller, as the platform does when it moves or updates the object. */
