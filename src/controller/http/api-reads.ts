@@ -349,6 +349,8 @@ export class ApiReads {
     const steps = () =>
       readMetadata(read, view, {
         past,
+        budget,
+        images: this.watches.images,
         clusterId: settings.document.clusterId,
         leaderId: replica.leaderId,
         kraftVersion: replica.kraftVersion,
@@ -369,11 +371,10 @@ export class ApiReads {
           (following ?? apacheLeader).quorum() ?? describeQuorumForApi(this.#parts, nowMs),
       });
     try {
-      // Only the newest state is cached: a read of an older one would evict it.
-      if (offset !== metadata.committedEndOffset - 1 || !readEntryOf(read).isCached) {
+      if (!readEntryOf(read).isCached)
         return { kind: "result", result: yield* create(), offset, epoch };
-      }
-      const state = { offset, epoch: replica.epoch, caller };
+      const newest = { offset: metadata.committedEndOffset - 1, epoch: replica.epoch };
+      const state = { ...newest, readOffset: offset, caller };
       const { result, json } = yield* this.#results.get(read, state, create);
       return { kind: "result", result, json, offset, epoch };
     } catch (error) {

@@ -17,13 +17,13 @@ import { accessTokenReads } from "../reads/read-access-tokens.ts";
 import { configReads } from "../reads/read-configs.ts";
 import { countReads } from "../reads/read-counts.ts";
 import type { ReadContext, ReadEntry } from "../reads/read-entry.ts";
-import { imageReads } from "../reads/read-image.ts";
 import { listReads } from "../reads/read-lists.ts";
 import { clusterReads } from "../reads/read-metadata.ts";
 import { operationReads } from "../reads/read-operations.ts";
 import { permissionDenial } from "../reads/read-permissions.ts";
 import { policyReads } from "../reads/read-policies.ts";
 import { surveyReads } from "../reads/read-surveys.ts";
+import { type ImageContext, imageReads } from "../watch/read-image-lines.ts";
 
 const READS = {
   ...clusterReads,
@@ -59,7 +59,7 @@ export type ReadResult = {
 
 export const METADATA_READ = inputOfAny<MetadataRead>("what", READS);
 
-type FullContext = ReadContext & { past(): Past };
+type FullContext = ReadContext & ImageContext & { past(): Past };
 
 export function readEntryOf({ what }: MetadataRead) {
   return READS[what] as unknown as ReadEntry<v.ObjectEntries, object | Steps<object>, FullContext>;

@@ -26,6 +26,8 @@ interface CachedResult {
  * can only be truncated in a later epoch.
  */
 interface ReadState extends OffsetAndEpoch {
+  /** The offset of the result. The later pages of a complete list have that of the first one. */
+  readonly readOffset: number;
   readonly caller: Pick<Caller, "principal" | "host" | "kind">;
 }
 
@@ -36,14 +38,14 @@ export class ResultCache {
 
   /** The cached result, or else the one that `create` returns. The result is shared and must not be changed. */
   *get(read: MetadataRead, state: ReadState, create: () => Steps<ReadResult>): Steps<CachedResult> {
-    const { offset, epoch, caller } = state;
+    const { offset, epoch, readOffset, caller } = state;
     if (offset !== this.#offset || epoch !== this.#epoch) {
       this.#results.clear();
       this.#offset = offset;
       this.#epoch = epoch;
     }
     // Unambiguous, because the JSON text of the read ends where its object is closed.
-    const key = JSON.stringify(read) + callerKeyOf(caller);
+    const key = readOffset + JSON.stringify(read) + callerKeyOf(caller);
     const cached = this.#results.get(key);
     if (cached !== undefined) return cached;
     const result = yield* create();

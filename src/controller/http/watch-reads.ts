@@ -63,6 +63,7 @@ interface SharedReading {
 }
 
 export class WatchReads {
+  readonly images = new ImagePages();
   readonly #parts: WatchParts;
   readonly #shared: SharedReading;
   readonly #sources: WatchSources;
@@ -78,7 +79,7 @@ export class WatchReads {
     this.#shared = shared;
     const { budget, settings } = parts;
     const { clusterId } = settings.document;
-    this.#sources = { clusterId, budget, images: new ImagePages(), changes: new ChangePages() };
+    this.#sources = { clusterId, budget, images: this.images, changes: new ChangePages() };
   }
 
   read(request: Request, nowMs: number, reply: Send<WatchReply>): void {

@@ -14,7 +14,7 @@ import {
   type PartitionAt,
   type PartitionPosition,
 } from "../../state/model/metadata-view.ts";
-import { PAGE, type Page } from "../api/api.ts";
+import type { Page } from "../api/api.ts";
 import type { ImageItem, ImageSetting, ListedDelegationToken } from "../api/read-result.ts";
 import { brokerResourcesOf, selectsAll, type WatchFilter } from "../api/watch.ts";
 import {
@@ -32,9 +32,7 @@ import {
   settingPosition,
 } from "./page-position.ts";
 import { takePage } from "./paging.ts";
-import { metadataRead } from "./read-entry.ts";
 import { credentialFacts } from "./read-lists.ts";
-import { readAllMetadata } from "./read-permissions.ts";
 import { isSecretConfig } from "./redaction.ts";
 
 /** An item, and the position after it in its section. */
@@ -70,14 +68,6 @@ const SECTIONS: readonly Section[] = [
 const COMMON_SECTIONS: readonly Section[] = [features, brokers];
 
 export const FIRST_PAGE = positionText([0]);
-
-export const imageReads = {
-  image: metadataRead({
-    input: { page: PAGE },
-    permission: readAllMetadata,
-    run: (view, { page }) => imagePage(view, page, { brokerId: null, topics: null }),
-  }),
-};
 
 /** Whether the page is the same for all filters that select a part of the image. Throws an InvalidPositionError. */
 export function isCommonPage(filter: WatchFilter, after: string): boolean {

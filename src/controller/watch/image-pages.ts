@@ -17,7 +17,7 @@ const PAGE_OVERHEAD = 256;
 const SHARED_MS = 5000;
 const SHARED_RECORDS = 500;
 
-interface ImagePage {
+export interface ImagePage {
   /** The JSON of each item. */
   readonly items: readonly string[];
   /** The position of the next page; null for the last one. */
@@ -45,12 +45,19 @@ export class ImagePages {
   }
 
   /** Throws an UnreadableOffsetError if the state is not retained, and an InvalidPositionError. */
-  *page(past: Past, offset: number, filter: WatchFilter, after: string): Steps<ImagePage> {
-    const key = JSON.stringify([offset, after, isCommonPage(filter, after) ? null : filter]);
+  *page(
+    past: Past,
+    offset: number,
+    filter: WatchFilter,
+    after: string,
+    maxItems = ITEMS_PER_PAGE,
+  ): Steps<ImagePage> {
+    const limit = Math.min(maxItems, ITEMS_PER_PAGE);
+    const key = JSON.stringify([offset, after, limit, isCommonPage(filter, after) ? null : filter]);
     const cached = this.#pages.get(key);
     if (cached !== undefined) return cached;
     past.requireState(offset);
-    const page = yield* imagePage(past.view(offset), { after, limit: ITEMS_PER_PAGE }, filter);
+    const page = yield* imagePage(past.view(offset), { after, limit }, filter);
     // The state may have been pruned between the steps.
     past.requireState(offset);
     const items = yield* mapSteps(page.items, (item) => JSON.stringify(itemJson(item)));

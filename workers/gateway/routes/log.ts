@@ -234,7 +234,7 @@ const feed = route({
     if (resumed === null && from.endOffset > confirmedEndOffset)
       throw beyondEnd(from.endOffset, confirmedEndOffset);
     const { asOf } = call.request;
-    const parts = await logFeed(call.quorumClient, {
+    const parts = await logFeed(call.context, {
       from,
       confirmedEndOffset,
       toJson: recordJson,
@@ -265,7 +265,7 @@ const image = route({
   },
   permission: READ_CLUSTER,
   async handle(call) {
-    const parts = await imageStream(call.quorumClient, call.clusterId);
+    const parts = await imageStream(call.context, call.clusterId);
     return call.context.body(responseStream(call.context, parts), 200, {
       "Content-Type": "application/x-ndjson",
     });

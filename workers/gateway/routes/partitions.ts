@@ -80,14 +80,16 @@ const list = route({
     const { after, limit } = pageOf(call.query);
     const from = firstIndex(after);
     const read = { what: "topic", name, partitions: { from, limit } } as const;
-    const { topic, partitions, more } = await call.quorumClient.read(read);
-    if (topic === null) throw kafkaError("UNKNOWN_TOPIC_OR_PARTITION", null);
-    const data = partitions.map((partition, position) =>
-      partitionJson(call.links, name, from + position, partition),
-    );
-    const next = call.nextLink(more ? String(from + limit) : null);
-    const steps: Step[] = [["topics", name]];
-    return call.ok(call.links.list("KafkaPartitionList", steps, "partitions", data, next));
+    const { result, json } = await call.quorumClient.readCacheable(read);
+    if (result.topic === null) throw kafkaError("UNKNOWN_TOPIC_OR_PARTITION", null);
+    return call.okCached(json, () => {
+      const data = result.partitions.map((partition, position) =>
+        partitionJson(call.links, name, from + position, partition),
+      );
+      const next = call.nextLink(result.more ? String(from + limit) : null);
+      const steps: Step[] = [["topics", name]];
+      return call.links.list("KafkaPartitionList", steps, "partitions", data, next);
+    });
   },
 });
 

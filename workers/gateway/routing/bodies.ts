@@ -1,6 +1,7 @@
 /** The bodies of requests and responses, within the gateway's shares of memory. */
 
 import { WORK } from "../../../src/limits/limits.ts";
+import { wait } from "../../bindings/timers.ts";
 import { acceptedTokensOf } from "../auth/accepted-tokens.ts";
 import { HttpError } from "../http/kafka-error.ts";
 import type { Reservation } from "../http/response-memory.ts";
@@ -13,6 +14,7 @@ export const SMALL_RESPONSE_BYTES = 2 * PIECE_BYTES;
 export const PART_BYTES = 512 * 1024;
 /** The common owner of all tokens that no controller has accepted yet. */
 const UNVERIFIED = "";
+const MAX_TRIES = 10;
 
 export interface Admission {
   /** Brokers have a turn and a share of memory apart from other clients with their token. */
@@ -102,6 +104,19 @@ export async function respondWithinMemory(
   }
 }
 
+/** For a later part of a response. The status has been sent, so the gateway retries in place of the client. */
+export async function withRetries<T>(context: GatewayContext, read: () => Promise<T>): Promise<T> {
+  for (let tries = 1; ; tries += 1) {
+    try {
+      return await read();
+    } catch (error) {
+      const isTemporary = error instanceof HttpError && [429, 503].includes(error.status);
+      if (!isTemporary || tries === MAX_TRIES) throw error;
+      await wait(context.get("quorumClient").timers, 1000);
+    }
+  }
+}
+
 /** A response body in parts. `nextPart` uses `admitted` for the large ones. */
 export function responseStream(
   context: GatewayContext,
@@ -141,7 +156,8 @@ export function responseBody<T extends string | Uint8Array>(
   return responseStream(context, () => parts.pop() ?? null);
 }
 
-function reservationOf(context: GatewayContext): Reservation {
+/** The memory of the response. */
+export function reservationOf(context: GatewayContext): Reservation {
   const reservation =
     context.get("reservation") ?? context.get("transfers").newReservation(ownerOf(context));
   context.set("reservation", reservation);

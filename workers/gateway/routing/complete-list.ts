@@ -3,9 +3,7 @@
  * The handler of the route runs once for each page, so the list needs no more memory or work at a time than a page.
  */
 
-import { wait } from "../../bindings/timers.ts";
-import { HttpError } from "../http/kafka-error.ts";
-import { PART_BYTES, respondWithinMemory, SMALL_RESPONSE_BYTES } from "./bodies.ts";
+import { PART_BYTES, respondWithinMemory, SMALL_RESPONSE_BYTES, withRetries } from "./bodies.ts";
 import type { GatewayContext } from "./gateway-context.ts";
 import type { Route } from "./route.ts";
 
@@ -15,15 +13,14 @@ type PageResponder = (
   rewrite?: (json: string) => string,
 ) => Promise<Response>;
 
-interface Page {
+/** The fields of a page before its items. */
+interface PageHead {
   readonly kind: string;
   readonly metadata: { readonly next: string | null };
-  readonly data: readonly unknown[];
 }
 
-/** `metadata` precedes the items, so the first match is the link of the page. */
-const NEXT_LINK = /"next":(null)?/;
-const MAX_TRIES = 10;
+const ITEMS_START = ',"data":[';
+const ITEMS_END = "]}";
 
 /** Responds with the page that the request names, or else with the complete list. */
 export function respondWithList(
@@ -65,15 +62,16 @@ async function completeList(
   // A page is rewritten again if it has to wait for memory, so the result depends only on the arguments.
   const respondWith = (pageToken: string | undefined, hadItems: boolean): Promise<Response> =>
     respond({ page_token: pageToken }, (json) => {
-      next = null;
-      if (pageToken === undefined && NEXT_LINK.exec(json)?.[1] === "null") return json;
-      const { kind, data, ...rest } = JSON.parse(json) as Page;
+      const headEnd = json.indexOf(ITEMS_START);
+      const { kind, ...rest } = JSON.parse(`${json.slice(0, headEnd)}}`) as PageHead;
       next = rest.metadata.next;
+      if (pageToken === undefined && next === null) return json;
+      const data = json.slice(headEnd + ITEMS_START.length, -ITEMS_END.length);
       hasItems = hadItems || data.length > 0;
       const start = pageToken === undefined ? `{"kind":"${kind}","data":[` : "";
       const comma = hadItems && data.length > 0 ? "," : "";
       const end = next === null ? `],${JSON.stringify(rest).slice(1)}` : "";
-      return start + comma + JSON.stringify(data).slice(1, -1) + end;
+      return start + comma + data + end;
     });
   const first = await firstPage(context, route, () => respondWith(undefined, false));
   if (next === null) return first;
@@ -84,7 +82,7 @@ async function completeList(
     while (next !== null) {
       const pageToken = new URL(next).searchParams.get("page_token") ?? "";
       const hadItems = hasItems;
-      yield* (await withRetries(context, () => respondWith(pageToken, hadItems))).body ?? [];
+      yield* (await laterPage(context, () => respondWith(pageToken, hadItems))).body ?? [];
     }
   }
   return new Response(streamOf(pieces()), first);
@@ -103,19 +101,9 @@ function streamOf(pieces: AsyncGenerator<Uint8Array>): ReadableStream<Uint8Array
   return new ReadableStream(source, { highWaterMark: 0 });
 }
 
-/** The status has been sent, so the gateway retries in place of the client. */
-async function withRetries(
-  context: GatewayContext,
-  respond: () => Promise<Response>,
-): Promise<Response> {
+function laterPage(context: GatewayContext, respond: () => Promise<Response>): Promise<Response> {
   const sizeBytes = Math.max(context.get("bodyBytes") ?? 0, PART_BYTES);
-  for (let tries = 1; ; tries += 1) {
-    try {
-      return await respondWithinMemory(context, respond, { sizeBytes, hasBegun: true });
-    } catch (error) {
-      const isTemporary = error instanceof HttpError && [429, 503].includes(error.status);
-      if (!isTemporary || tries === MAX_TRIES) throw error;
-      await wait(context.get("quorumClient").timers, 1000);
-    }
-  }
+  return withRetries(context, () =>
+    respondWithinMemory(context, respond, { sizeBytes, hasBegun: true }),
+  );
 }

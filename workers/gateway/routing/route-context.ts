@@ -70,7 +70,7 @@ export class Call<P, Q, B, R = unknown> {
   }
 
   ok<T extends BodyOf<R, 200>>(body: Checked<T, R, 200>): Response {
-    return this.#json(JSON.stringify(body));
+    return this.#json(jsonOf(body));
   }
 
   /**
@@ -81,15 +81,16 @@ export class Call<P, Q, B, R = unknown> {
     json: ResultJson | undefined,
     createBody: () => Checked<T, R, 200>,
   ): Response {
-    if (json === undefined) return this.#json(JSON.stringify(createBody()));
-    const url = publicUrl(this.context);
-    const cached = bodies.get(json);
-    if (cached?.url === url) return this.#json(cached.text);
-    const text = JSON.stringify(createBody());
+    if (json === undefined) return this.#json(jsonOf(createBody()));
+    // The pages of a complete list have one URL. The length tells most results of callers with other permissions apart.
+    const { page_token: pageToken } = this.query as { readonly page_token?: string };
+    const key = JSON.stringify([publicUrl(this.context), pageToken, json.length]);
+    const cached = bodies.get(key);
+    if (cached?.json === json) return this.#json(cached.text);
+    const text = jsonOf(createBody());
     // `set` keeps the size of an entry that it replaces.
-    if (cached !== undefined)
-      bodies.delete(json, json.length + cached.url.length + cached.text.length);
-    bodies.set(json, { url, text }, json.length + url.length + text.length);
+    if (cached !== undefined) bodies.delete(key, key.length + json.length + cached.text.length);
+    bodies.set(key, { json, text }, key.length + json.length + text.length);
     return this.#json(text);
   }
 
@@ -150,10 +151,17 @@ export class Call<P, Q, B, R = unknown> {
   }
 }
 
+/** The items of a list come last, so that a complete list can join its pages without parsing them. */
+function jsonOf(body: unknown): string {
+  if (!Array.isArray((body as { data?: unknown }).data)) return JSON.stringify(body);
+  const { data, ...rest } = body as { data: unknown };
+  return JSON.stringify({ ...rest, data });
+}
+
 interface CachedBody {
-  readonly url: string;
+  readonly json: ResultJson;
   readonly text: string;
 }
 
-/** Under the cache key of a result the body of the last response that was made of it. */
+/** The last body of a URL, with the result that it was made of. A large result would be too long for a key. */
 const bodies = new BoundedCache<string, CachedBody>(MEMORY.httpCacheBytes / 2);

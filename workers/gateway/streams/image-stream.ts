@@ -1,45 +1,45 @@
 /** Streams the metadata image at one offset as lines of JSON, read part by part. */
 
-import type { ReadResult } from "../../../src/controller/http/read-table.ts";
-import { itemJson } from "../../../src/controller/reads/item-json.ts";
+import { concatBytes } from "../../../src/base/concat-bytes.ts";
+import { IMAGE_PART_BYTES } from "../../../src/controller/watch/read-image-lines.ts";
 import type { NextPart } from "../http/transfers.ts";
-import type { QuorumClient } from "../quorum/quorum-client.ts";
+import { admitted, withRetries } from "../routing/bodies.ts";
+import type { GatewayContext } from "../routing/gateway-context.ts";
 
-/** Each part is one call, and the platform limits the calls per request. A million partitions take 250 calls. */
-const ITEMS_PER_PART = 4000;
+/** Each part is one call, and the platform allows 1,000 for a request. A million partitions take about 400. */
+const ITEMS_PER_PART = 2500;
+
+const encoder = new TextEncoder();
 
 /** Reads the first part before the response begins, so that errors get an HTTP status. */
-export async function imageStream(
-  quorumClient: QuorumClient,
-  clusterId: string,
-): Promise<NextPart> {
-  const read = (after: string | null) =>
-    ({ what: "image", page: { after, limit: ITEMS_PER_PART } }) as const;
-  let items = 0;
+export async function imageStream(context: GatewayContext, clusterId: string): Promise<NextPart> {
+  const quorumClient = context.get("quorumClient");
+  const { request } = quorumClient;
+  // The active controller has the pages of the watches. A client that names an offset needs no leader.
+  const method = request.consistency.kind === "committed" ? "readAtLeader" : "read";
   let after: string | null = null;
-  const linesOf = (part: Extract<ReadResult, { what: "image" }>): string => {
-    items += part.items.length;
-    after = part.next;
-    const end = after === null ? line({ type: "END" as const, items }) : "";
-    return part.items.map((item) => line(itemJson(item))).join("") + end;
+  let items = 0;
+  const read = (limit: number) => quorumClient[method]({ what: "image", page: { after, limit } });
+  const readPart = async (hasBegun: boolean): Promise<Uint8Array> => {
+    const admission = { sizeBytes: IMAGE_PART_BYTES, hasBegun };
+    const { lines, itemCount, next } = await admitted(
+      context,
+      () => read(ITEMS_PER_PART),
+      admission,
+    );
+    items += itemCount;
+    after = next;
+    return next === null ? concatBytes([lines, line({ type: "END", items })]) : lines;
   };
-  const first = linesOf(await quorumClient.read(read(null)));
-  const { offset = 0, epoch = 0 } = quorumClient.request.asOf ?? {};
-  const encoder = new TextEncoder();
-  const ready = [line({ type: "IMAGE" as const, cluster_id: clusterId, offset, epoch }) + first];
-  return async () => {
-    if (ready.length > 0) return encoder.encode(ready.pop());
-    if (after === null) return null;
-    // If a read fails here, the stream ends without END, which tells the client that it is incomplete.
-    const part = await quorumClient.read(read(after), {
-      kind: "at-offset",
-      offset,
-      anywhere: false,
-    });
-    return encoder.encode(linesOf(part));
-  };
+  // Requests that arrive together get the same offset before they wait for their turns, and so share their pages.
+  await read(1);
+  request.pinReadOffset();
+  const start = line({ type: "IMAGE", cluster_id: clusterId, ...request.asOf });
+  const ready = [concatBytes([start, await readPart(false)])];
+  // If a read fails here, the stream ends without END, which tells the client that it is incomplete.
+  return () => ready.pop() ?? (after === null ? null : withRetries(context, () => readPart(true)));
 }
 
-function line(value: object): string {
-  return `${JSON.stringify(value)}\n`;
+function line(value: object): Uint8Array {
+  return encoder.encode(`${JSON.stringify(value)}\n`);
 }

@@ -15,7 +15,7 @@ const ALICE = {
   kind: "token" as const,
   mayRequestTokens: true,
 };
-const STATE = { offset: 7, epoch: 2, caller: ALICE };
+const STATE = { offset: 7, epoch: 2, readOffset: 7, caller: ALICE };
 const TOPICS: MetadataRead = { what: "topics", page: { after: null, limit: 10 } };
 
 /** A result whose JSON text has about `characters` characters. */
@@ -55,6 +55,7 @@ test("An equal read of the same state by the same caller returns the cached resu
 
 test.each([
   ["offset", { ...STATE, offset: 8 }, TOPICS],
+  ["offset of the read", { ...STATE, readOffset: 6 }, TOPICS],
   ["epoch at the same offset", { ...STATE, epoch: 3 }, TOPICS],
   ["principal", { ...STATE, caller: { ...ALICE, principal: "User:bob" } }, TOPICS],
   ["host", { ...STATE, caller: { ...ALICE, host: "192.0.2.2" } }, TOPICS],

@@ -1,7 +1,9 @@
 /** The metadata image as a stream. */
 
-import { beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test, vi } from "vitest";
 import type { ApiReply, ApiRequest } from "../../../../src/controller/call-table.ts";
+import { Past } from "../../../../src/controller/history/past.ts";
+import { Links } from "../../../../workers/gateway/routing/presentation.ts";
 import { LiveGateway, WITH_AUTHORIZER } from "../live-gateway.ts";
 
 class CountingGateway extends LiveGateway {
@@ -10,7 +12,8 @@ class CountingGateway extends LiveGateway {
   between: (() => Promise<void>) | null = null;
 
   override async call(id: number, request: ApiRequest): Promise<ApiReply> {
-    const isImage = request.kind === "read" && request.read.what === "image";
+    const isImage =
+      request.kind === "read" && request.read.what === "image" && request.read.page.limit > 1;
     if (isImage) {
       this.reads += 1;
       if (this.reads > 1) {
@@ -107,8 +110,8 @@ test("the image has no values of sensitive broker configs", async () => {
 test("the image does not depend on the size of the parts in which it is read", async () => {
   await fill();
   const leader = gateway.cluster.leader();
-  const read = (limit: number): unknown[] => {
-    const items: unknown[] = [];
+  const read = (limit: number): string => {
+    let lines = "";
     for (let after: string | null = null, first = true; first || after !== null; first = false) {
       const reply: ApiReply = gateway.cluster.api(leader, {
         kind: "read",
@@ -116,11 +119,11 @@ test("the image does not depend on the size of the parts in which it is read", a
         read: { what: "image", page: { after, limit } },
       });
       if (reply.kind !== "result" || reply.result.what !== "image") throw new Error(reply.kind);
-      expect(reply.result.items.length).toBeLessThanOrEqual(limit);
-      items.push(...reply.result.items);
+      expect(reply.result.itemCount).toBeLessThanOrEqual(limit);
+      lines += new TextDecoder().decode(reply.result.lines);
       after = reply.result.next;
     }
-    return items;
+    return lines;
   };
   const whole = read(1000);
   for (const limit of [1, 2, 3, 7]) expect(read(limit)).toEqual(whole);
@@ -129,7 +132,7 @@ test("the image does not depend on the size of the parts in which it is read", a
 test("the image reflects one offset despite concurrent writes", async () => {
   await gateway.ask("POST", "/topics", { topic_name: "wide", partitions_count: 9000 });
   const { lines, offset } = await image();
-  expect(gateway.reads).toBe(3);
+  expect(gateway.reads).toBe(4);
   gateway.reads = 0;
   gateway.between = async () => {
     await gateway.ask("DELETE", "/topics/wide");
@@ -140,6 +143,25 @@ test("the image reflects one offset despite concurrent writes", async () => {
   expect((await gateway.get("/topics/wide")).status).toBe(404);
   const then = await image(`?at_offset=${offset}`);
   expect(then.lines).toEqual(lines);
+});
+
+test("readers of the image share its pages", async () => {
+  await gateway.ask("POST", "/topics", { topic_name: "wide", partitions_count: 1200 });
+  const views = vi.spyOn(Past.prototype, "view");
+  await Promise.all([image(), image(), image()]);
+  // The page that fixes the offset, and three of 500 items.
+  expect(views).toHaveBeenCalledTimes(4);
+  views.mockRestore();
+});
+
+test("readers of a complete list share its pages, and pages with equal partitions keep their ids", async () => {
+  await gateway.ask("POST", "/topics", { topic_name: "wide", partitions_count: 2001 });
+  const pages = vi.spyOn(Links.prototype, "list");
+  const lists = await Promise.all([1, 2, 3].map(() => gateway.get("/topics/wide/partitions")));
+  const data = Array.from({ length: 2001 }, (_, partition_id) => ({ partition_id }));
+  for (const { body } of lists) expect(body).toMatchObject({ data });
+  expect(pages).toHaveBeenCalledTimes(3);
+  pages.mockRestore();
 });
 
 test("an incomplete image has no END line", async () => {
