@@ -1,6 +1,6 @@
 /**
  * The cache key of everything that is derived from the result of an HTTP read. The controller caches the result itself by
- * caller and read (`result-cache.ts`). The rest is cached under the JSON text of the result: the response body that a
+ * caller and read (`result-cache.ts`). The rest is identified by the JSON text of the result: the response body that a
  * route makes of it, and the events of the log feed.
  */
 

@@ -1,0 +1,59 @@
+/** Who gets a turn for a large read. */
+
+import { expect, onTestFinished, test, vi } from "vitest";
+import { newLimitCounts } from "../../../../src/limits/limit-counts.ts";
+import { realTimers } from "../../../../workers/bindings/timers.ts";
+import { Transfers } from "../../../../workers/gateway/http/transfers.ts";
+import { admitted } from "../../../../workers/gateway/routing/bodies.ts";
+import { LiveGateway } from "../live-gateway.ts";
+
+const endless = () => new Promise<never>(() => {});
+
+/** Returns a function that starts a read, and resolves to its status. Only the token "valid" is ever verified. */
+function newReader() {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const transfers = new Transfers(realTimers, newLimitCounts());
+  const directory = {};
+  return (tokenId: string, work = async () => 200, isOfBroker = false) => {
+    const request = { identity: { credentials: { tokenId, secretHash: [] } } };
+    const authenticate = async () => tokenId === "valid" || endless();
+    const quorumClient = { directory, access: {}, request, authenticate };
+    const context = new Map(Object.entries({ transfers, quorumClient }));
+    return admitted(context as never, work, { isOfBroker }).catch(({ status }) => status);
+  };
+}
+
+test("a broker reads while the other clients of its token wait, and are refused before any work", async () => {
+  const read = newReader();
+  for (let i = 0; i < 100; i++) void read("valid", endless);
+  const refusedWork = vi.fn();
+  const statuses = [read("valid", refusedWork), read("valid", undefined, true)];
+  await vi.advanceTimersByTimeAsync(5000);
+  expect(await Promise.all(statuses)).toEqual([429, 200]);
+  expect(refusedWork).toHaveBeenCalledTimes(0);
+});
+
+test("reads with invalid tokens do not delay the first read of a valid one", async () => {
+  const read = newReader();
+  for (let i = 0; i < 100; i++) void read(`invalid-${i}`, endless);
+  expect(await read("valid")).toBe(200);
+});
+
+test("feeds whose events exceed the share of memory each get every record once", async () => {
+  const gateway = LiveGateway.formatted();
+  await gateway.join(101);
+  const open = () => gateway.raw(`${gateway.clusterPath}/log/feed?type=PARTITION_RECORD`);
+  const feeds = await Promise.all(Array.from({ length: 40 }, open));
+  await gateway.ask("POST", "/topics", { topic_name: "t".repeat(249), partitions_count: 600 });
+  const distinctRecords = async ({ body }: Response) => {
+    let text = "";
+    for await (const piece of body!) {
+      text += new TextDecoder().decode(piece);
+      const records = text.match(/^data: .*\n/gm) ?? [];
+      if (records.length >= 600) return new Set(records).size;
+    }
+    return null;
+  };
+  expect(await Promise.all(feeds.map(distinctRecords))).toEqual(Array(40).fill(600));
+});
