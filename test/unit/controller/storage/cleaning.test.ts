@@ -58,13 +58,9 @@ test("the state stays readable where the log is cleaned", () => {
   const { cluster, first } = withTwoSnapshots(NO_RETENTION);
   const before = cluster.image(cluster.active, first.endOffset - 1);
   cluster.run(300);
-  // Only the log has the time of a batch.
-  const result = { ...(before as { result: object }).result, timestampMs: null };
-  expect(cluster.image(cluster.active, first.endOffset - 1)).toEqual({
-    ...before,
-    kind: "result",
-    result,
-  });
+  // The active controller has cached its pages.
+  const follower = cluster.ids.find((id) => id !== cluster.active)!;
+  expect(cluster.image(follower, first.endOffset - 1)).toEqual({ ...before, kind: "result" });
 });
 
 test("a read before the history is refused with the oldest offset", () => {
