@@ -32,6 +32,12 @@ const CREATION: Step = {
     "The test needs such a deployment: for `quorate start` and controllers on machines, run `quorate doctor`.",
 };
 
+const SOCKET: Step = {
+  name: "send heartbeats over WebSocket",
+  run: (trial) => trial.requireSocket(),
+  advice: `Allow WebSockets and the User-Agent node in the settings of the domain, and in any proxy on the way. ${UPDATE}`,
+};
+
 const CHECKS: readonly Step[] = [
   {
     name: "find it over new connections",
@@ -49,6 +55,8 @@ const CHECKS: readonly Step[] = [
     advice:
       "Allow WebSockets and the User-Agent quorate-bridge in the settings of the domain, and in any proxy on the way.",
   },
+  // Node 20 has no WebSocket.
+  ...("WebSocket" in globalThis ? [SOCKET] : []),
   { name: "create topics", run: (trial) => trial.createTopics(), advice: READ_LOG },
   {
     name: "make a conditional change",

@@ -4,6 +4,7 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
 import {
+  BrokerSession,
   type CreateClusterRequest,
   QuorateClient,
   QuorateError,
@@ -38,7 +39,6 @@ const IDLE_MS = 12_000;
 const BROKER_TIMEOUT_MS = 5000;
 const TIMEOUT_MS = 30_000;
 const POLL_MS = 250;
-const HEARTBEAT_INTERVAL_MS = 1000;
 const HTTP_BROKER_ID = 1_000_001;
 const BRIDGED_BROKER_ID = 1_000_002;
 /** Enough metadata that the controllers need several events to check it after their restart. */
@@ -53,6 +53,7 @@ export class Trial {
   readonly #httpBroker = new AbortController();
   readonly #bridgedBroker = new AbortController();
   #client: QuorateClient;
+  #session: BrokerSession | undefined;
   #bridge: Bridge | undefined;
   #broker: DemoBroker | undefined;
   /** The last problem of the bridge or of a heartbeat. It explains a step that times out. */
@@ -83,19 +84,21 @@ export class Trial {
   }
 
   async startHttpBroker(): Promise<void> {
-    const { brokers } = this.#client;
-    const listeners = [{ name: "PLAINTEXT", host: "localhost", port: 9092 }];
-    const { value } = await brokers.register({ broker_id: HTTP_BROKER_ID, listeners });
-    const body = { broker_epoch: value.broker_epoch, current_metadata_offset: value.broker_epoch };
-    const { signal } = this.#httpBroker;
-    const sendHeartbeat = () =>
-      brokers.heartbeat(HTTP_BROKER_ID, body, { signal }).catch((error: unknown) => {
-        if (!signal.aborted) this.#brokerProblem = explain(error);
-      });
-    const timer = setInterval(sendHeartbeat, HEARTBEAT_INTERVAL_MS);
-    signal.addEventListener("abort", () => clearInterval(timer));
-    await sendHeartbeat();
-    await this.#until("The broker is still fenced", () => this.#isUnfenced(HTTP_BROKER_ID));
+    const { value } = await this.#client.accessTokens.create({ principal: "Broker:http" });
+    const access = { url: this.#options.url, cluster: this.name, token: value.access_token };
+    this.#session = new BrokerSession(new QuorateClient(access), {
+      brokerId: HTTP_BROKER_ID,
+      listeners: [{ name: "PLAINTEXT", host: "localhost", port: 9092 }],
+      store: { read: () => null, write: () => undefined },
+      timeoutMs: TIMEOUT_MS,
+      signal: this.#httpBroker.signal,
+      onReplica: () => undefined,
+      onRemoved: () => undefined,
+      onError: (error) => {
+        this.#brokerProblem = explain(error);
+      },
+    });
+    await this.#session.start();
   }
 
   async startBridgedBroker(): Promise<void> {
@@ -123,9 +126,16 @@ export class Trial {
     await this.#until("The broker has not joined", async () => broker.isActive);
   }
 
+  /** A session works without its socket too, so only the bill would show the problem. */
+  async requireSocket(): Promise<void> {
+    const usesSocket = async () => this.#session?.usesSocket === true;
+    await this.#until("The HTTP broker has no WebSocket", usesSocket);
+  }
+
   async createTopics(): Promise<void> {
     for (let index = 0; index < TOPICS.count; index++)
       await this.#createTopic(`topic-${index}`, TOPICS.partitions);
+    await this.#untilKnown(`topic-${TOPICS.count - 1}`);
   }
 
   async changeConditionally(): Promise<void> {
@@ -162,6 +172,7 @@ export class Trial {
     await this.#owner.registry.update(this.name, { properties });
     await this.#until("No new leader is elected", async () => (await readEpoch()) > before);
     await this.#createTopic("restarted", 1);
+    await this.#untilKnown("restarted");
   }
 
   async keepBrokers(): Promise<void> {
@@ -215,6 +226,11 @@ export class Trial {
   async #createTopic(name: string, partitions: number): Promise<number> {
     const topic = { topic_name: name, partitions_count: partitions, replication_factor: 2 };
     return (await this.#client.topics.create(topic)).offset ?? 0;
+  }
+
+  #untilKnown(topicName: string): Promise<void> {
+    const isKnown = async () => this.#session?.cache.topic(topicName) != null;
+    return this.#until(`The HTTP broker does not know the topic ${topicName}`, isKnown);
   }
 
   async #isUnfenced(brokerId: number): Promise<boolean> {

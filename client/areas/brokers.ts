@@ -1,3 +1,4 @@
+import type { HeartbeatSocket } from "../calls/heartbeat-socket.ts";
 import type { KafkaStopCheck } from "../generated/types.ts";
 import type { ApiResponse } from "../http/api-response.ts";
 import type { CallOptions } from "../http/call-options.ts";
@@ -19,5 +20,10 @@ export class BrokersArea extends BrokersEndpoints {
   ): Promise<ApiResponse<KafkaStopCheck>> {
     const query = { broker_ids: brokers?.join(), rack, allow_unavoidable: allowUnavoidable };
     return this.calls.call("checkStop", { query }, options);
+  }
+
+  /** For `BrokerSession`: a WebSocket for the heartbeats of one broker, which is not open yet. `signal` ends it. */
+  heartbeatSocket(brokerId: number, signal: AbortSignal): HeartbeatSocket {
+    return this.calls.heartbeatSocket(brokerId, signal);
   }
 }

@@ -29,6 +29,8 @@ export interface BrokerSessionOptions extends ReplicaListener {
   readonly heartbeatIntervalMs?: number | undefined;
   /** How long the start and the controlled shutdown may each take. Default: 60 s. */
   readonly timeoutMs?: number | undefined;
+  /** Ends the session without a controlled shutdown, as a crash would. `start` and `ended` reject with its reason. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 type Client = {
@@ -73,6 +75,11 @@ export class BrokerSession {
   /** Identifies this process. A follower sends it with each fetch. -1 before the registration. */
   get brokerEpoch(): number {
     return this.#brokerEpoch;
+  }
+
+  /** Whether the heartbeats use a WebSocket now, which on Cloudflare costs much less than plain requests. */
+  get usesSocket(): boolean {
+    return this.#heartbeats.socket.isInUse;
   }
 
   /**
@@ -144,7 +151,12 @@ export class BrokerSession {
   async #startInTime(): Promise<void> {
     const late = new Error(`The broker was not unfenced within ${this.#timeoutMs} ms.`);
     const timer = setTimeout(() => this.#end(this.#lastError ?? late), this.#timeoutMs);
+    const { signal } = this.#options;
+    signal?.addEventListener("abort", () => this.#end(signal.reason), {
+      signal: this.#ended.signal,
+    });
     try {
+      signal?.throwIfAborted();
       await this.#start();
     } catch (error) {
       this.#end(error);

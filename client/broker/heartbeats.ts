@@ -5,12 +5,9 @@
 
 import type { BrokersArea } from "../areas/brokers.ts";
 import type { LogArea } from "../areas/log.ts";
+import type { HeartbeatSocket, HeartbeatState } from "../calls/heartbeat-socket.ts";
 import { RESPONSE_MS, type ReadUpdates } from "../calls/watch.ts";
-import type {
-  KafkaBrokerHeartbeat,
-  MetadataUpdates,
-  SendHeartbeatRequest,
-} from "../generated/types.ts";
+import type { MetadataUpdates, SendHeartbeatRequest } from "../generated/types.ts";
 import { sleep } from "../http/backoff.ts";
 import { POLL_MS, RequestLoop } from "./request-loop.ts";
 
@@ -26,10 +23,11 @@ interface HeartbeatOptions {
 type Client = { readonly brokers: BrokersArea; readonly log: LogArea };
 
 export class Heartbeats {
+  readonly socket: HeartbeatSocket;
   readonly #client: Client;
   readonly #options: HeartbeatOptions;
   readonly #plain = new RequestLoop();
-  readonly #listeners = new Set<(state: KafkaBrokerHeartbeat) => void>();
+  readonly #listeners = new Set<(state: HeartbeatState) => void>();
   #isStarted = false;
   /** Whether a heartbeat with a read is on its way. */
   #isWaiting = false;
@@ -38,6 +36,7 @@ export class Heartbeats {
   constructor(client: Client, options: HeartbeatOptions) {
     this.#client = client;
     this.#options = options;
+    this.socket = client.brokers.heartbeatSocket(options.brokerId, options.signal);
   }
 
   /** `onError` gets the errors of plain heartbeats. Those of the others go to the caller of `read`. */
@@ -53,7 +52,7 @@ export class Heartbeats {
 
   /** The read for the cache of the broker. */
   readonly read: ReadUpdates = async (read) => {
-    const { brokerId, intervalMs, request } = this.#options;
+    const { brokerId, intervalMs } = this.#options;
     if (!this.#isStarted || read.waitMs === 0) {
       const waitMs = Math.min(read.waitMs, POLL_MS);
       return (await this.#client.log.updates({ ...read, brokerId, waitMs })).value;
@@ -62,14 +61,9 @@ export class Heartbeats {
       position: read.position ?? null,
       wait_ms: Math.min(Math.ceil(intervalMs), read.waitMs),
     };
-    const options = { signal: read.signal, maxTries: 1, timeoutMs: updates.wait_ms + RESPONSE_MS };
     this.#isWaiting = true;
     try {
-      const body = { ...request(), updates };
-      const { value: state } = await this.#client.brokers.heartbeat(brokerId, body, {
-        ...options,
-        tryTimeoutMs: options.timeoutMs,
-      });
+      const state = await this.#sendWith(updates, read.signal);
       this.#onResponse(state);
       return state.updates as MetadataUpdates;
     } finally {
@@ -79,15 +73,32 @@ export class Heartbeats {
 
   /** Waits for the response to a heartbeat. Returns false if the time passes or the session ends before. */
   async responseWith(
-    test: (state: KafkaBrokerHeartbeat) => boolean,
+    test: (state: HeartbeatState) => boolean,
     timeoutMs: number,
   ): Promise<boolean> {
     const found = new AbortController();
-    const listener = (state: KafkaBrokerHeartbeat) => test(state) && found.abort();
+    const listener = (state: HeartbeatState) => test(state) && found.abort();
     this.#listeners.add(listener);
     await sleep(timeoutMs, AbortSignal.any([found.signal, this.#options.signal]));
     this.#listeners.delete(listener);
     return found.signal.aborted;
+  }
+
+  /** Sends a heartbeat with a read: over the socket if that works, and otherwise as a request. */
+  async #sendWith(
+    updates: { readonly position: string | null; readonly wait_ms: number },
+    signal: AbortSignal | undefined,
+  ): Promise<HeartbeatState> {
+    const { brokerId, request } = this.#options;
+    const startMs = performance.now();
+    const state = await this.socket.send({ ...request(), updates });
+    if (state !== null) return state;
+    // A second whole wait would let the copy become stale.
+    const wait_ms = Math.max(updates.wait_ms - Math.floor(performance.now() - startMs), 0);
+    const timeoutMs = wait_ms + RESPONSE_MS;
+    const options = { signal, maxTries: 1, timeoutMs, tryTimeoutMs: timeoutMs };
+    const body = { ...request(), updates: { ...updates, wait_ms } };
+    return (await this.#client.brokers.heartbeat(brokerId, body, options)).value;
   }
 
   /** Sends a heartbeat if one is due. Returns the ms until the next check. */
@@ -103,8 +114,9 @@ export class Heartbeats {
     return request.want_shut_down ? POLL_MS : intervalMs;
   }
 
-  #onResponse(state: KafkaBrokerHeartbeat): void {
+  #onResponse(state: HeartbeatState): void {
     this.#answeredMs = performance.now();
+    if (!state.is_fenced && state.waiting_for === null) void this.socket.open();
     for (const listener of this.#listeners) listener(state);
   }
 }

@@ -15,6 +15,7 @@ import type { RequestParts } from "../http/endpoint.ts";
 import { invalidResponse, isLostHistory, QuorateError } from "../http/quorate-error.ts";
 import type { OpenResponse, Transport } from "../http/transport.ts";
 import { type EndpointId, endpointOf, type ListId, type Responses } from "./endpoints.ts";
+import { HeartbeatSocket } from "./heartbeat-socket.ts";
 import { Listing } from "./listing.ts";
 
 type EndpointOptions = ConditionalReadOptions & ConditionalWriteOptions;
@@ -117,6 +118,14 @@ export class Calls {
       this.#forgetLostWrite(error, full);
       throw error;
     });
+  }
+
+  heartbeatSocket(brokerId: number, signal: AbortSignal): HeartbeatSocket {
+    const target = async (): Promise<string> => {
+      const query = { cluster_id: await this.clusterId({ signal }), broker_id: String(brokerId) };
+      return `/controllers/active/heartbeats?${new URLSearchParams(query)}`;
+    };
+    return new HeartbeatSocket(this.#transport, target, signal);
   }
 
   baseUrl(): Promise<string> {

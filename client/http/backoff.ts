@@ -1,11 +1,10 @@
 /** Exponential backoff with jitter. */
 
-const FIRST_MS = 100;
-const MAX_MS = 2000;
+const OF_REQUESTS = { firstMs: 100, maxMs: 2000 };
 
-/** The wait after `tries` attempts. It doubles up to 2 s; half of it is random, so that clients do not retry in step. */
-export function backoffMs(tries: number): number {
-  const ceilingMs = Math.min(FIRST_MS * 2 ** (tries - 1), MAX_MS);
+/** The wait after `tries` attempts. It doubles up to `maxMs`; half of it is random, so that clients do not retry in step. */
+export function backoffMs(tries: number, { firstMs, maxMs } = OF_REQUESTS): number {
+  const ceilingMs = Math.min(firstMs * 2 ** (tries - 1), maxMs);
   return (ceilingMs / 2) * (1 + randomFraction());
 }
 

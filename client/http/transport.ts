@@ -7,6 +7,7 @@ import { backoffMs, sleep } from "./backoff.ts";
 import type { CallOptions } from "./call-options.ts";
 import type { Endpoint, RequestParts } from "./endpoint.ts";
 import { errorOf, invalidRequest, QuorateError, unreachable } from "./quorate-error.ts";
+import { type Dial, RequestSocket } from "./request-socket.ts";
 
 /** An access token, or a function that returns the current one. */
 export type TokenSource = string | (() => string | Promise<string>);
@@ -16,6 +17,7 @@ interface TransportOptions {
   readonly baseUrls: readonly string[];
   readonly token: TokenSource | null;
   readonly fetch: Fetch;
+  readonly dial: Dial | null;
   /** The time for all attempts of a call. */
   readonly timeoutMs: number;
   /** The time for one attempt of a call that is retried after any error. */
@@ -106,6 +108,14 @@ export class Transport {
     const stream = { maxTries: Number.POSITIVE_INFINITY, mustConfirm: true };
     const request = { ...this.#request(endpoint, input), ...stream };
     return this.#withRetries(request, options, async (opened) => opened);
+  }
+
+  /** Makes one attempt to open a WebSocket at the gateway in use. `signal` closes it. Null if this client has no WebSockets. */
+  async openSocket(target: string, signal: AbortSignal): Promise<RequestSocket | null> {
+    const { dial } = this.#options;
+    if (dial === null) return null;
+    const url = (await this.baseUrl()) + target;
+    return RequestSocket.open(dial, { url, token: await this.token(signal) }, signal);
   }
 
   async #withRetries<T>(

@@ -27,6 +27,7 @@ test.concurrent("prints each step with its latency, removes its cluster, and lea
     "ok      find it over new connections",
     "ok      run a broker over HTTP",
     "ok      run a broker through the bridge",
+    "ok      send heartbeats over WebSocket",
     "ok      create topics",
     "ok      make a conditional change",
     "ok      follow the log feed",

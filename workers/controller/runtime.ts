@@ -116,7 +116,7 @@ export class Runtime implements ConnectionHandler {
       controller: this,
       quorum: () => this.#node.knownQuorum(),
       onEvent,
-      write: (id, frame) => this.#connections.write(id, frame, this.#nowMs()),
+      write: (id, frame) => this.write(id, frame),
       log: (event, fields) => this.#log(event, fields),
     });
     const { transport } = this.#peerConnections;
@@ -232,10 +232,15 @@ export class Runtime implements ConnectionHandler {
     return promise;
   }
 
-  closed(connectionId: number): void {
+  /** Sends a response that the host has created. It counts towards the limit on unsent bytes. */
+  write(connectionId: number, frame: Uint8Array): void {
+    this.#connections.write(connectionId, frame, this.#nowMs());
+  }
+
+  closed(connectionId: number, reason = "closed by the client"): void {
     const connection = this.#connections.remove(connectionId);
     if (connection === null) return;
-    connection.close("closed by the client");
+    connection.close(reason);
     this.#enqueue({ kind: "disconnected", connectionId });
   }
 

@@ -6,16 +6,17 @@ import { type Platform, startPlatform } from "../../harness/production/platform.
 import { monthlyCost } from "../../harness/production/prices.ts";
 import { waitMs } from "../../harness/wait.ts";
 import { startBrokers } from "./brokers.ts";
+import { startHttpBrokers } from "./http-brokers.ts";
 
 interface Case {
-  readonly description: string;
-  readonly brokers?: number;
+  /** Starts the brokers, and returns the function that stops them. */
+  readonly brokers?: (deployment: Platform, token: string) => Promise<() => Promise<void>>;
   readonly properties?: Readonly<Record<string, string>>;
   /** The interval of a health check and a scrape. */
   readonly probeMs?: number;
 }
 
-const CASES: Readonly<Record<string, Case>> = {
+const CASES: Readonly<Record<string, Case & { readonly description: string }>> = {
   idle: { description: "no brokers; also measures the first request after the window" },
   monitored: {
     description: "the same with a health check and a scrape every 15 s",
@@ -25,15 +26,19 @@ const CASES: Readonly<Record<string, Case>> = {
     description: "no brokers, and parking switched off",
     properties: { "quorate.park.idle.ms": "0" },
   },
-  "3-brokers": { description: "three brokers without changes", brokers: 3 },
-  "100-brokers": { description: "a hundred brokers without changes", brokers: 100 },
 };
+const DEFAULT_NAMES = [...Object.keys(CASES), "3-brokers", "100-brokers", "30-sockets", "30-plain"];
 
 const USAGE = `npm run bench -- cost [case ...] [--seconds N] [--controllers N]
 
 ${Object.entries(CASES)
   .map(([name, { description }]) => `  ${name.padEnd(18)}${description}`)
   .join("\n")}
+  N-brokers         N Kafka brokers behind a bridge, without changes
+  N-sockets         N instances of BrokerSession with their WebSockets
+  N-plain           the same with plain requests
+
+Default: ${DEFAULT_NAMES.join(" ")}
 
   --seconds N       the window of each case (120)
   --controllers N   1, 3 or 5 (3)`;
@@ -51,25 +56,35 @@ const { values, positionals } = parseArgs({
 });
 const seconds = Number(values.seconds);
 const controllerCount = Number(values.controllers);
-const names = positionals.length > 0 ? positionals : Object.keys(CASES);
+const names = positionals.length > 0 ? positionals : DEFAULT_NAMES;
 const isValid = seconds > 0 && [1, 3, 5].includes(controllerCount);
-if (values.help || !isValid || !names.every((name) => name in CASES)) {
+if (values.help || !isValid || !names.every((name) => caseOf(name) !== undefined)) {
   console.log(USAGE);
   process.exit(values.help ? 0 : 2);
 }
 
-console.log("| 30 days | GB-s | requests | rows written | rows read | list price | bill |");
-console.log("|---|---|---|---|---|---|---|");
+console.log(
+  "| 30 days | GB-s | object requests | Worker requests | rows written | rows read | logs, KB | list price | bill |",
+);
+console.log("|---|---|---|---|---|---|---|---|---|");
 const notes: string[] = [];
-for (const name of names) await measure(name, CASES[name] as Case);
+for (const name of names) await measure(name, caseOf(name) as Case);
 for (const note of notes) console.log(`\n${note}`);
+
+function caseOf(name: string): Case | undefined {
+  const [, digits, kind] = /^([1-9]\d*)-(brokers|sockets|plain)$/.exec(name) ?? [];
+  if (kind === undefined) return CASES[name];
+  const count = Number(digits);
+  if (kind === "brokers") return { brokers: (...cluster) => startBrokers(...cluster, count) };
+  return { brokers: ({ url }, token) => startHttpBrokers({ url, token }, count, kind === "plain") };
+}
 
 async function measure(name: string, { brokers, properties, probeMs }: Case): Promise<void> {
   const deployment = await startPlatform({ controllerCount, properties: properties ?? {} });
   try {
     const [firstPort] = await freePorts(controllerCount);
     const token = await deployment.createCluster(firstPort);
-    const stopBrokers = brokers && (await startBrokers(deployment, token, brokers));
+    const stopBrokers = brokers && (await brokers(deployment, token));
     const parks = brokers === undefined && properties === undefined;
     if (parks) await deployment.untilParked();
     await waitMs(SETTLE_MS);
@@ -78,7 +93,14 @@ async function measure(name: string, { brokers, properties, probeMs }: Case): Pr
     const usage = await deployment.takeUsage();
     const cost = monthlyCost(usage, controllerCount);
     const { gigabyteSeconds, requests, rowsWritten, rowsRead, dollars, billDollars } = cost;
-    const counts = [gigabyteSeconds, requests, rowsWritten, rowsRead];
+    const counts = [
+      gigabyteSeconds,
+      requests,
+      cost.workerRequests,
+      rowsWritten,
+      rowsRead,
+      cost.logKilobytes,
+    ];
     const cells = counts.map((count) => Math.round(count).toLocaleString("en-US"));
     console.log(
       `| ${name} | ${cells.join(" | ")} | $${dollars.toFixed(2)} | $${billDollars.toFixed(2)} |`,

@@ -11,6 +11,8 @@ export interface Route {
   readonly fromId: number;
   /** The length of the chain of calls, including this one. */
   readonly depth: number;
+  /** How many calls the request of a gateway has made, including this one. Absent for the calls of objects. */
+  readonly callCount?: number | undefined;
 }
 
 export interface NetworkRpc {
@@ -33,6 +35,8 @@ export interface Caller {
   /** That of its newest request, which a new stub inherits. */
   depth: number;
   readonly isGateway?: true;
+  /** Counts a call of the current request, and returns its `callCount`. */
+  countCall?(): number;
 }
 
 export const ROUTE_HEADER = "Platform-Route";
@@ -46,23 +50,24 @@ export function bindingsOf(env: PlatformEnv, caller: Caller): Env {
   const { NETWORK: network } = env;
   const namespaceOf = (namespace: NamespaceName) => ({
     getByName: (name: string) =>
-      stubOf(network, { namespace, name, fromId: caller.id, depth: caller.depth + 1 }),
+      stubOf(network, caller, { namespace, name, fromId: caller.id, depth: caller.depth + 1 }),
   });
   const stores = env.KV_BINDINGS.map((name) => [name, storeOf(network, caller)]);
   const namespaces = { CONTROLLER: namespaceOf("CONTROLLER"), REGISTRY: namespaceOf("REGISTRY") };
   return { ...env, ...Object.fromEntries(stores), ...namespaces };
 }
 
-function stubOf(network: NetworkRpc, route: Route): object {
+function stubOf(network: NetworkRpc, caller: Caller, route: Route): object {
+  const counted = (): Route => ({ ...route, callCount: caller.countCall?.() });
   const fetch = (request: Request) => {
     const routed = new Request(request);
-    routed.headers.set(ROUTE_HEADER, JSON.stringify(route));
+    routed.headers.set(ROUTE_HEADER, JSON.stringify(counted()));
     return network.fetch(routed);
   };
   const call =
     (method: string) =>
     async (...args: unknown[]) =>
-      network.call(route, method, args);
+      network.call(counted(), method, args);
   return new Proxy({}, { get: (_, method: string) => (method === "fetch" ? fetch : call(method)) });
 }
 

@@ -10,6 +10,10 @@ export interface Conditions {
   readonly oneWayMs: Readonly<Record<string, number>>;
   /** While true, the links between controllers open, but drop all messages. */
   readonly dropsPeerMessages: boolean;
+  /** While true, the calls of the gateways fail, and their WebSockets drop all messages. */
+  readonly isolatesGateways: boolean;
+  /** Further calls of one request of a gateway fail. The Paid plan allows 10,000, and the Free plan 1,000. */
+  readonly maxCallsPerRequest: number;
   /** How late the alarms fire that are set from now on. workerd evicts an object that can hibernate after 10 s without an event. */
   readonly alarmDelayMs: number;
 }
@@ -19,12 +23,23 @@ export const HOSTED: Conditions = {
   flushMs: 20,
   oneWayMs: { "0-1": 5, "0-2": 15, "0-3": 45, "1-2": 15, "1-3": 45, "2-3": 55 },
   dropsPeerMessages: false,
+  isolatesGateways: false,
+  maxCallsPerRequest: 10_000,
   alarmDelayMs: 0,
 };
 
-export interface PlatformUsage extends Usage, Activity {
-  /** Calls that were refused because their chain had more than 16. */
+export interface ObjectUsage extends Usage, Activity {
+  /** Calls that were refused because their chain had more than 16, or their request more than `maxCallsPerRequest`. */
   readonly refusedCalls: number;
+  /** Not included in `calls`. */
+  readonly registryCalls: number;
+}
+
+export interface PlatformUsage extends ObjectUsage {
+  /** HTTP requests and WebSocket upgrades that have reached the gateway. */
+  readonly workerRequests: number;
+  /** The output of the Worker, without the fields that Cloudflare adds. */
+  readonly logBytes: number;
 }
 
 /** The requests of a test to the platform. Each is the body of a POST request, and its response is JSON. */

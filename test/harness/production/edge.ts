@@ -13,12 +13,14 @@ const BOT_RESPONSE = "HTTP/1.1 403 Forbidden\r\nContent-Length: 16\r\n\r\nerror 
 export async function startEdge(
   port: number,
   isolatePorts: readonly number[],
+  onRequest: () => void,
 ): Promise<() => void> {
   const targets = new Map<Socket, number>();
   let connections = 0;
   const server = createServer({ noDelay: true, requestTimeout: 0 }, (incoming, response) =>
     forward(incoming, response, targets.get(incoming.socket)!),
   );
+  server.on("request", onRequest).on("upgrade", onRequest);
   server.on("connection", (socket) => {
     targets.set(socket, isolatePorts[connections++ % isolatePorts.length]!);
     socket.once("close", () => targets.delete(socket));

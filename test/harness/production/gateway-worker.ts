@@ -1,5 +1,6 @@
 /** One isolate of the gateway. */
 
+import { AsyncLocalStorage } from "node:async_hooks";
 import type { Env } from "../../../workers/bindings/env.ts";
 import worker from "../../../workers/index.ts";
 import { bindingsOf, type PlatformEnv, useHostedClock } from "./bindings.ts";
@@ -7,10 +8,12 @@ import { bindingsOf, type PlatformEnv, useHostedClock } from "./bindings.ts";
 useHostedClock();
 
 let bindings: Env | undefined;
+const requests = new AsyncLocalStorage<{ callCount: number }>();
+const countCall = () => ++requests.getStore()!.callCount;
 
 export default {
   fetch(request, env, ctx) {
-    bindings ??= bindingsOf(env, { id: 0, depth: 1, isGateway: true });
-    return worker.fetch(request, bindings, ctx);
+    bindings ??= bindingsOf(env, { id: 0, depth: 1, isGateway: true, countCall });
+    return requests.run({ callCount: 0 }, worker.fetch, request, bindings, ctx);
   },
 } satisfies ExportedHandler<PlatformEnv>;

@@ -25,7 +25,7 @@ import {
   type Route,
   useHostedClock,
 } from "./bindings.ts";
-import { type Control, HOSTED, type PlatformUsage } from "./conditions.ts";
+import { type Control, HOSTED, type ObjectUsage } from "./conditions.ts";
 
 const MAX_DEPTH = 16;
 const KV_CACHE_MS = 60_000;
@@ -44,6 +44,7 @@ interface PlatformStub extends Fetcher {
 
 let conditions = HOSTED;
 let refusedCalls = 0;
+let registryCalls = 0;
 /** By the id of the object. */
 const places = new Map<string, Place>();
 const keys = new Map<string, string>();
@@ -129,7 +130,8 @@ export class Network extends WorkerEntrypoint<PlatformEnv> implements NetworkRpc
     const { webSocket: toObject } = response;
     if (toObject === null) return response;
     const { 0: client, 1: toCaller } = new WebSocketPair();
-    const isDropped = () => route.fromId !== 0 && conditions.dropsPeerMessages;
+    const isDropped = () =>
+      route.fromId === 0 ? conditions.isolatesGateways : conditions.dropsPeerMessages;
     relay(toCaller, toObject, () => arrivalMs(senderOf(route), place.id), isDropped);
     relay(toObject, toCaller, () => arrivalMs(place, route.fromId), isDropped);
     await waitUntil(arrivalMs(place, route.fromId));
@@ -150,11 +152,17 @@ export class Network extends WorkerEntrypoint<PlatformEnv> implements NetworkRpc
   }
 
   async #reach(route: Route) {
-    const { namespace, name, depth } = route;
+    const { namespace, name, depth, callCount = 0 } = route;
     if (depth > MAX_DEPTH) {
       refusedCalls += 1;
       throw new Error("Subrequest depth limit exceeded.");
     }
+    if (callCount > conditions.maxCallsPerRequest) {
+      refusedCalls += 1;
+      throw new Error("Too many subrequests.");
+    }
+    if (callCount > 0 && conditions.isolatesGateways) throw new Error("Network connection lost.");
+    if (namespace === "REGISTRY") registryCalls += 1;
     const objectId = this.env[namespace]!.idFromName(name).toString();
     const id = Number(/controller-(\d+)$/.exec(name)?.[1] ?? 0);
     const place = places.get(objectId) ?? { id, namespace, name, depth, flushedMs: 0 };
@@ -203,10 +211,11 @@ function relay(from: WebSocket, to: WebSocket, dueMs: () => number, isDropped: (
   from.addEventListener("error", () => deliver(() => to.close(1011)));
 }
 
-async function control(request: Control, env: PlatformEnv): Promise<PlatformUsage | null> {
+async function control(request: Control, env: PlatformEnv): Promise<ObjectUsage | null> {
   if (request.kind === "conditions") conditions = { ...conditions, ...request.conditions };
   else if (request.kind === "usage") {
-    const usage = { ...takeUsage(), ...takeActivity(), refusedCalls };
+    const usage = { ...takeUsage(), ...takeActivity(), refusedCalls, registryCalls };
+    registryCalls = 0;
     refusedCalls = 0;
     return usage;
   } else {

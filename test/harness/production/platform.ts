@@ -13,7 +13,7 @@ import { freePorts, LOOPBACK } from "../../../host/ports.ts";
 import { newSecret } from "../../../host/storage/secrets/secret-sources.ts";
 import { accessTo, DeploymentLog, type DeploymentOptions } from "../deployment/deployment.ts";
 import { waitUntil } from "../kafka/deadline.ts";
-import type { Conditions, Control, PlatformUsage } from "./conditions.ts";
+import type { Conditions, Control, ObjectUsage, PlatformUsage } from "./conditions.ts";
 import { startEdge } from "./edge.ts";
 import { hostedWorkerd } from "./install-workerd.ts";
 
@@ -48,7 +48,11 @@ export async function startPlatform(options: PlatformOptions = {}) {
   const kill = (): void => void child.kill("SIGKILL");
   process.once("exit", kill);
   const log = new DeploymentLog();
-  createInterface(child.stdout).on("line", (line) => log.add(line));
+  let counts = { workerRequests: 0, logBytes: 0 };
+  createInterface(child.stdout).on("line", (line) => {
+    log.add(line);
+    counts.logBytes += Buffer.byteLength(line);
+  });
   const send = async (control: Control): Promise<unknown> => {
     const init = { method: "POST", body: JSON.stringify(control) };
     return (await fetch(`http://${LOOPBACK}:${controlPort}`, init)).json();
@@ -57,7 +61,7 @@ export async function startPlatform(options: PlatformOptions = {}) {
     if (child.exitCode !== null) throw new Error("workerd has exited. Set QUORATE_TEST_LOG=1.");
     return send({ kind: "usage" }).then(Boolean, () => false);
   });
-  const stopEdge = await startEdge(edgePort, isolatePorts);
+  const stopEdge = await startEdge(edgePort, isolatePorts, () => counts.workerRequests++);
   return {
     ...accessTo(
       `http://${LOOPBACK}:${edgePort}`,
@@ -66,7 +70,11 @@ export async function startPlatform(options: PlatformOptions = {}) {
       options.controllerCount ?? 3,
     ),
     /** The usage since the previous call. */
-    takeUsage: () => send({ kind: "usage" }) as Promise<PlatformUsage>,
+    async takeUsage(): Promise<PlatformUsage> {
+      const usage = { ...((await send({ kind: "usage" })) as ObjectUsage), ...counts };
+      counts = { workerRequests: 0, logBytes: 0 };
+      return usage;
+    },
     setConditions: (conditions: Partial<Conditions>) => send({ kind: "conditions", conditions }),
     /** Restarts the controller with this id in every cluster. */
     async abortObject(controllerId: number): Promise<void> {
@@ -100,7 +108,7 @@ async function writeModules(folder: string): Promise<void> {
     outdir: folder,
     bundle: true,
     format: "esm",
-    external: ["cloudflare:*"],
+    external: ["cloudflare:*", "node:async_hooks"],
     plugins: [
       {
         name: "unchanged-worker",
@@ -134,7 +142,7 @@ function configOf(options: PlatformOptions, controlPort: number, isolatePorts: r
   const service = (name: string, main: string, further = "") => `(name = "${name}", worker = (
     modules = [(name = "main.js", esModule = embed "${main}"), (name = "quorate.js", esModule = embed "quorate.js")],
     compatibilityDate = "${COMPATIBILITY_DATE}",
-    compatibilityFlags = ${JSON.stringify(wrangler.compatibility_flags)},
+    compatibilityFlags = ${JSON.stringify([...(wrangler.compatibility_flags ?? []), "nodejs_als"])},
     bindings = [${bindings}], ${further}))`;
   const namespaces = objects.map(
     ({ class_name: name }) => `(className = "${name}", uniqueKey = "${name}", enableSql = true)`,

@@ -1,12 +1,34 @@
-/** The monthly price of what the Durable Objects of a cluster use, at Cloudflare's list prices of December 2026. */
+/** The monthly price of what a cluster uses, at Cloudflare's list prices of December 2026. */
 
 import type { PlatformUsage } from "./conditions.ts";
 
-/** In US dollars for a million of each unit. */
-const PRICES = { gigabyteSeconds: 12.5, requests: 0.15, rowsWritten: 1, rowsRead: 0.001 };
+/** In US dollars for a million of each unit. `requests` are those of Durable Objects. The price of logs is from secondary sources. */
+const PRICES = {
+  gigabyteSeconds: 12.5,
+  requests: 0.15,
+  rowsWritten: 1,
+  rowsRead: 0.001,
+  workerRequests: 0.3,
+  logKilobytes: 0.25,
+};
 /** What the Workers Paid plan costs and includes. */
 const PLAN_DOLLARS = 5;
-const INCLUDED = { gigabyteSeconds: 400_000, requests: 1e6, rowsWritten: 50e6, rowsRead: 25e9 };
+const INCLUDED = {
+  gigabyteSeconds: 400_000,
+  requests: 1e6,
+  rowsWritten: 50e6,
+  rowsRead: 25e9,
+  workerRequests: 10e6,
+  logKilobytes: 50e6,
+};
+/** What the Free plan allows in a day. */
+export const FREE_PER_DAY = {
+  gigabyteSeconds: 13_000,
+  requests: 100_000,
+  rowsWritten: 100_000,
+  rowsRead: 5e6,
+  workerRequests: 100_000,
+};
 const GIGABYTES_PER_OBJECT = 0.128;
 const MESSAGES_PER_REQUEST = 20;
 const MONTH_MS = 30 * 24 * 3_600_000;
@@ -26,9 +48,13 @@ export function monthlyCost(usage: Metered, controllerCount: number): MonthlyCos
   const scale = MONTH_MS / usage.elapsedMs;
   const units = {
     gigabyteSeconds: controllerCount * GIGABYTES_PER_OBJECT * (usage.awakeMs / 1000) * scale,
-    requests: (usage.calls + usage.alarms + usage.messages / MESSAGES_PER_REQUEST) * scale,
+    requests:
+      (usage.calls + usage.registryCalls + usage.alarms + usage.messages / MESSAGES_PER_REQUEST) *
+      scale,
     rowsWritten: usage.rowsWritten * scale,
     rowsRead: usage.rowsRead * scale,
+    workerRequests: usage.workerRequests * scale,
+    logKilobytes: (usage.logBytes / 1000) * scale,
   };
   const priceOf = (millions: (unit: Unit) => number): number =>
     (Object.keys(PRICES) as Unit[]).reduce((sum, unit) => sum + millions(unit) * PRICES[unit], 0);

@@ -207,7 +207,7 @@ test("a session ends when a listener throws", async () => {
   await expect(session.ended()).rejects.toBe(error);
 });
 
-test("a session runs in a Worker", async () => {
+test("a session runs in a Worker, with its WebSocket", async () => {
   const entryPoints = [join(import.meta.dirname, "session-worker.ts")];
   const { outputFiles } = await build({ entryPoints, bundle: true, format: "esm", write: false });
   const options = {

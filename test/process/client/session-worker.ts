@@ -12,9 +12,11 @@ export default {
       store: { read: () => null, write: () => undefined },
       onReplica: ({ leaderId }) => leaderIds.push(leaderId),
       onRemoved: () => undefined,
+      heartbeatIntervalMs: 200,
       onError: () => undefined,
     });
     await session.start();
+    while (!session.usesSocket) await scheduler.wait(20);
     const { offset } = await client.topics.create({ topic_name: "orders" });
     await session.cache.waitFor(offset ?? 0);
     await session.shutDown(() => undefined);

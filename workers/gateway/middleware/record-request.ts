@@ -1,4 +1,4 @@
-/** Reports each request in the log and in the metrics. */
+/** Reports each request in the metrics, and in the log unless it is a routine success. */
 
 import { requestLogLine } from "../quorum/request-log-line.ts";
 import type { Middleware } from "../routing/gateway-context.ts";
@@ -16,6 +16,7 @@ export const recordRequest: Middleware = async (context, next) => {
     elapsedMs: timers.nowMs() - startMs,
   };
   metrics.record(completed);
+  if (request.isRoutine && completed.status === 200) return;
   context.get("writeLine")(requestLogLine(completed, request));
 };
 

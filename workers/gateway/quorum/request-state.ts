@@ -31,6 +31,8 @@ export class RequestState {
   route = "";
   /** Why a WebSocket was refused, for the log. The messages of other routes can quote the request, so they are not logged. */
   refusal: string | undefined;
+  /** Whether a success gets no log line. Clients repeat such a request every few seconds, and Cloudflare bills for logs. */
+  isRoutine = false;
 
   noteStaleness(reply: ApiReply & Staleness): void {
     const { stalenessMs } = reply;

@@ -1,11 +1,15 @@
 /** The route with which a broker on HTTP keeps its session (BrokerHeartbeat, KIP-631), and gets its metadata. */
 
 import * as v from "valibot";
+import { ErrorCode } from "../../../src/base/error-code.ts";
+import type { WrittenReply } from "../../../src/controller/api/api.ts";
 import type { RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
 import type { HeartbeatWait } from "../../../src/state/brokers/heartbeat-wait.ts";
+import type { AnswerHeartbeat } from "../../controller/heartbeat-socket.ts";
 import { unavailable } from "../http/kafka-error.ts";
+import { newUuid } from "../http/kafka-uuid.ts";
 import { responseBody } from "../routing/bodies.ts";
-import { boolean, fields, integer } from "../routing/input.ts";
+import { boolean, fields, integer, parseBody } from "../routing/input.ts";
 import { brokerId } from "../routing/parameters.ts";
 import { CLUSTER_ACTION, type Route, route } from "../routing/route.ts";
 import { updatesJson, watchPosition } from "../routing/updates.ts";
@@ -63,8 +67,11 @@ const heartbeatBody = fields({
   ),
 });
 
+type HeartbeatBody = v.InferOutput<typeof heartbeatBody>;
+type HeartbeatResponse = ResponseOf<"brokerHeartbeat">;
+
 /** The input of the call `write`. */
-function heartbeatWrite(id: number, body: v.InferOutput<typeof heartbeatBody>) {
+function heartbeatWrite(id: number, body: HeartbeatBody) {
   const request: RequestInit<"brokerHeartbeat"> = {
     brokerId: id,
     brokerEpoch: BigInt(body.broker_epoch),
@@ -77,6 +84,21 @@ function heartbeatWrite(id: number, body: v.InferOutput<typeof heartbeatBody>) {
   const { updates } = body;
   const watch = updates && { position: updates.position || null, maxWaitMs: updates.wait_ms };
   return { api: "brokerHeartbeat", body: request, ...(watch && { watch }) } as const;
+}
+
+function isWaiting(body: HeartbeatBody, { isFenced, shouldShutDown }: HeartbeatResponse): boolean {
+  return !shouldShutDown && (isFenced || body.want_fence || body.want_shut_down);
+}
+
+function stateJson({ isCaughtUp, isFenced, shouldShutDown }: HeartbeatResponse) {
+  return { is_caught_up: isCaughtUp, is_fenced: isFenced, should_shut_down: shouldShutDown };
+}
+
+/** The JSON of `state` with the further field `updates`. */
+function withUpdates(state: object, { events, position }: WrittenReply): Uint8Array {
+  if (events === undefined || position === undefined)
+    throw unavailable("The active controller has an older release, which sends no updates.");
+  return updatesJson({ events, position }, `${JSON.stringify(state).slice(0, -1)},"updates":`, "}");
 }
 
 function waitJson(id: number, wait: HeartbeatWait, wantsFence: boolean) {
@@ -122,28 +144,38 @@ const heartbeat = route({
     const id = call.params.broker_id;
     const metadataOffset = body.current_metadata_offset;
     const written = await quorumClient.call("write", heartbeatWrite(id, body));
-    const response = written.body as ResponseOf<"brokerHeartbeat">;
+    const response = written.body as HeartbeatResponse;
     await requireAccepted(quorumClient, { id, epoch: body.broker_epoch }, response.errorCode);
-    const { isFenced, shouldShutDown } = response;
-    const isWaiting = !shouldShutDown && (isFenced || body.want_fence || body.want_shut_down);
-    const { wait = null } = isWaiting
+    const { wait = null } = isWaiting(body, response)
       ? await quorumClient.read({ what: "broker-session", brokerId: id, metadataOffset })
       : {};
     const state = {
       ...call.links.item("KafkaBrokerHeartbeat", [["brokers", id]]),
-      is_caught_up: response.isCaughtUp,
-      is_fenced: isFenced,
-      should_shut_down: shouldShutDown,
-      waiting_for: wait && waitJson(id, wait, isFenced && body.want_fence),
+      ...stateJson(response),
+      waiting_for: wait && waitJson(id, wait, response.isFenced && body.want_fence),
     };
+    call.request.isRoutine = true;
     if (body.updates === undefined) return call.ok(state);
-    const { events, position } = written;
-    if (events === undefined || position === undefined)
-      throw unavailable("The active controller has an older release, which sends no updates.");
-    const before = `${JSON.stringify(state).slice(0, -1)},"updates":`;
-    const json = responseBody(call.context, updatesJson({ events, position }, before, "}"));
+    const json = responseBody(call.context, withUpdates(state, written));
     return new Response(json, { headers: { "Content-Type": "application/json" } });
   },
 });
+
+/** The same for a message of a WebSocket. It runs in the object of the controller. */
+export const answerHeartbeat: AnswerHeartbeat = async (
+  bytes,
+  { brokerId: id, call, ...client },
+) => {
+  const body = parseBody(bytes, heartbeatBody).checked as HeartbeatBody;
+  const sender = { ...client, requestId: newUuid() };
+  const written = await call({ kind: "write", sender, ...heartbeatWrite(id, body) });
+  if (written.kind !== "written") return null;
+  const response = written.body as HeartbeatResponse;
+  if (response.errorCode !== ErrorCode.NONE || isWaiting(body, response)) return null;
+  const state = { ...stateJson(response), waiting_for: null };
+  return body.updates
+    ? withUpdates(state, written)
+    : new TextEncoder().encode(JSON.stringify(state));
+};
 
 export const heartbeatRoutes: readonly Route[] = [heartbeat];

@@ -96,6 +96,7 @@ const updates = route({
   permission: READ_CLUSTER,
   async handle(call) {
     const part = await readerOf(call)(call.query.position || null, call.query.wait_ms);
+    call.request.isRoutine = Boolean(call.query.position) && call.query.wait_ms > 0;
     const headers = { "Content-Type": "application/json" };
     return new Response(responseBody(call.context, updatesJson(part)), { headers });
   },

@@ -344,6 +344,22 @@ test("responses have Quorate-Offset and Quorate-Epoch", async () => {
   });
 });
 
+test("heartbeats and waiting reads of updates are logged only when they fail", async () => {
+  const [epoch = 0] = await gateway.join(101);
+  const before = gateway.lines.length;
+  const { position } = (await gateway.get("/updates")).body;
+  expect((await gateway.get(`/updates?position=${position}&wait_ms=100`)).status).toBe(200);
+  for (const broker_epoch of [epoch, epoch - 1])
+    await gateway.ask("POST", "/brokers/101/heartbeats", {
+      broker_epoch,
+      current_metadata_offset: epoch,
+    });
+  expect(gateway.lines.slice(before)).toMatchObject([
+    { method: "GET", status: 200 },
+    { method: "POST", status: 409 },
+  ]);
+});
+
 test("after the leader fails, requests go to the new leader, and without a majority they get 503", async () => {
   await gateway.join(101);
   gateway.kill(gateway.cluster.leader());

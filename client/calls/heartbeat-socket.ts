@@ -1,0 +1,83 @@
+/** Sends the heartbeats of one broker over a WebSocket while that works. The socket only saves cost, so its failures are no errors. */
+
+import type { KafkaBrokerHeartbeat, SendHeartbeatRequest } from "../generated/types.ts";
+import { AbortTimer, abortable } from "../http/abort-timer.ts";
+import { backoffMs } from "../http/backoff.ts";
+import type { RequestSocket } from "../http/request-socket.ts";
+import type { Transport } from "../http/transport.ts";
+import { RESPONSE_MS } from "./watch.ts";
+
+/** The response to a heartbeat, without the fields that every resource has. */
+export type HeartbeatState = Omit<KafkaBrokerHeartbeat, "kind" | "metadata" | "cluster_id">;
+
+const HANDSHAKE_MS = 10_000;
+/** Controllers on machines refuse every attempt, and log it. */
+const BACKOFF = { firstMs: 1000, maxMs: 600_000 };
+/** A socket that fails earlier, as behind a proxy that cuts each one, does not reset the backoff. */
+const STABLE_RESPONSES = 5;
+
+export class HeartbeatSocket {
+  readonly #transport: Transport;
+  readonly #target: () => Promise<string>;
+  readonly #signal: AbortSignal;
+  /** Exists from the start of a handshake. Its abort closes the socket. */
+  #timer: AbortTimer | null = null;
+  #socket: RequestSocket | null = null;
+  #responses = 0;
+  #failures = 0;
+  #retryAtMs = 0;
+
+  /** `target` returns the path and the query. `signal` closes the socket for good. */
+  constructor(transport: Transport, target: () => Promise<string>, signal: AbortSignal) {
+    this.#transport = transport;
+    this.#target = target;
+    this.#signal = signal;
+  }
+
+  /** Whether the current socket has carried a heartbeat. */
+  get isInUse(): boolean {
+    return this.#responses > 0;
+  }
+
+  /** Opens the socket, unless one exists or the backoff lasts. Never rejects, and no heartbeat needs to wait for it. */
+  async open(): Promise<void> {
+    if (this.#timer !== null || performance.now() < this.#retryAtMs) return;
+    const timer = new AbortTimer(this.#signal);
+    this.#timer = timer;
+    timer.restart(HANDSHAKE_MS);
+    try {
+      this.#socket = await this.#transport.openSocket(await this.#target(), timer.signal);
+      timer.stop();
+    } catch {
+      this.#close();
+    }
+  }
+
+  /** Sends one heartbeat at a time. Resolves to null if the caller must send it as a plain request. */
+  async send(request: SendHeartbeatRequest): Promise<HeartbeatState | null> {
+    const socket = this.#socket;
+    const timer = this.#timer;
+    if (socket === null || timer === null) return null;
+    timer.restart((request.updates?.wait_ms ?? 0) + RESPONSE_MS);
+    try {
+      // A late use of a replaced secret would revoke its successor.
+      if ((await this.#transport.token(timer.signal)) !== socket.token) return this.#close();
+      const state = await abortable(socket.request(request), timer.signal);
+      timer.stop();
+      this.#responses += 1;
+      return state as HeartbeatState;
+    } catch {
+      return this.#close();
+    }
+  }
+
+  #close(): null {
+    this.#timer?.end();
+    this.#timer = null;
+    this.#socket = null;
+    this.#failures = this.#responses >= STABLE_RESPONSES ? 1 : this.#failures + 1;
+    this.#responses = 0;
+    this.#retryAtMs = performance.now() + backoffMs(this.#failures, BACKOFF);
+    return null;
+  }
+}

@@ -1,0 +1,62 @@
+// The heartbeats of an HTTP broker over WebSocket, which Cloudflare bills at a fraction of plain requests. For the node, the socket
+// is a Kafka connection without requests: it has the limits of one and ends with its token, but its end says nothing about a broker.
+// Each message becomes a call like that of the gateway, which the node authenticates and authorizes.
+
+import type { RequestIdentity } from "../../src/controller/api/request-identity.ts";
+import type { ApiReply, ApiRequest } from "../../src/controller/call-table.ts";
+import { UNCOUNTED_BYTES } from "../../src/limits/buffer-limit.ts";
+import { PREFIX_BYTES } from "../../src/protocol/frame-splitter.ts";
+import { type ConnectionHandler, serveWebSocket, sourceOf } from "./kafka-socket.ts";
+import type { Runtime } from "./runtime.ts";
+
+/** Its query has `cluster_id` and `broker_id`, which the gateway validates. */
+export const HEARTBEAT_PATH = "/controllers/active/heartbeats";
+
+export interface HeartbeatSource extends Pick<RequestIdentity, "host" | "credentials"> {
+  readonly brokerId: number;
+  call(request: ApiRequest): Promise<ApiReply>;
+}
+
+/** Resolves to the JSON response. After null or a rejection, the broker must repeat the heartbeat as a plain request, which explains the problem. */
+export type AnswerHeartbeat = (
+  body: Uint8Array,
+  source: HeartbeatSource,
+) => Promise<Uint8Array | null>;
+
+/** Accepts one WebSocket upgrade, and serves one heartbeat at a time. Anything else closes the socket. */
+export function serveHeartbeats(
+  request: Request,
+  runtime: Runtime,
+  answer: AnswerHeartbeat,
+): Response {
+  const { host = "", credentials = null } = sourceOf(request.headers);
+  const brokerId = Number(new URL(request.url).searchParams.get("broker_id"));
+  const call = (one: ApiRequest) => runtime.api(one) as Promise<ApiReply>;
+  const source = { host, credentials, brokerId, call };
+  const close = (connectionId: number) => runtime.closed(connectionId, "send a plain request");
+  let isBusy = false;
+  const handler: ConnectionHandler = {
+    opened: (connection, client) => runtime.opened(connection, client),
+    async received(connectionId, body) {
+      // The body is parsed in the thread of the controller, and no share of memory counts it.
+      if (isBusy || body.length > UNCOUNTED_BYTES) return close(connectionId);
+      isBusy = true;
+      const json = await answer(body, source).catch(() => null);
+      isBusy = false;
+      if (json === null) close(connectionId);
+      else runtime.write(connectionId, frameOf(json));
+    },
+    closed: close,
+    reported: close,
+    woken: () => undefined,
+  };
+  // A waiting heartbeat keeps the object awake anyway, so the socket is not hibernatable.
+  return serveWebSocket(request, handler, null);
+}
+
+function frameOf(json: Uint8Array): Uint8Array {
+  const frame = new Uint8Array(PREFIX_BYTES + json.length);
+  new DataView(frame.buffer).setUint32(0, json.length);
+  frame.set(json, PREFIX_BYTES);
+  return frame;
+}
