@@ -107,13 +107,21 @@ export const clusterReads = {
   }),
   /** Explains the response to a request of a broker, which need not have the permission to describe the cluster. */
   "broker-session": metadataRead({
-    input: { brokerId: int32, metadataOffset: integer(-1) },
+    input: {
+      brokerId: int32,
+      metadataOffset: integer(-1),
+      /** A broker epoch that was refused, for `isEpochLost`. */
+      staleEpoch: v.optional(integer(0)),
+    },
     permission: () => onCluster(AclOperation.CLUSTER_ACTION),
-    run(view, { brokerId, metadataOffset }, { sessions }) {
+    run(view, { brokerId, metadataOffset, staleEpoch = -1 }, { sessions }) {
       const broker = view.broker(brokerId);
       const wait =
         broker && sessions ? heartbeatWait(view, sessions, broker, metadataOffset) : null;
-      return { broker, wait, isOffsetLost: isLostOffset(view.logGaps(), metadataOffset) };
+      // A broker epoch is an offset of the log.
+      const isEpochLost =
+        staleEpoch > (broker?.epoch ?? -1) && isLostOffset(view.logGaps(), staleEpoch);
+      return { broker, wait, isEpochLost };
     },
   }),
   topics: metadataRead({

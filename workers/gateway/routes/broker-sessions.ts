@@ -51,10 +51,13 @@ export async function requireAccepted(
   errorCode: number,
 ): Promise<void> {
   if (errorCode !== ErrorCode.STALE_BROKER_EPOCH) return requireNoError(errorCode, null);
-  // A broker epoch is the offset of its registration.
-  const read = { what: "broker-session", brokerId: id, metadataOffset: epoch } as const;
-  const { broker, isOffsetLost } = await quorumClient.read(read);
-  if (isOffsetLost && (broker === null || broker.epoch < epoch))
+  const { broker, isEpochLost } = await quorumClient.read({
+    what: "broker-session",
+    brokerId: id,
+    metadataOffset: -1,
+    staleEpoch: epoch,
+  });
+  if (isEpochLost)
     throw lostHistory(
       `The registration of broker ${id} is from a lost history: the cluster was restored to an earlier time.`,
     );
