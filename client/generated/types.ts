@@ -340,6 +340,7 @@ export interface ControllerFault {
     | "peer-refused"
     | "quorum-conflict"
     | "broker-ahead"
+    | "broker-stuck"
     | "brokers-silent"
     | "replica-emptied"
     | "disk-full"
@@ -747,7 +748,7 @@ export interface KafkaStopCheck {
     /** The id of the broker. */
     readonly broker_id: number;
     /** Why the broker counts as stopped. */
-    readonly reason: "maintenance" | "fenced" | "stopping" | "silent" | "ahead";
+    readonly reason: "maintenance" | "fenced" | "stopping" | "silent" | "ahead" | "stuck";
     /** Of its maintenance. */
     readonly holder: string | null;
   }[];

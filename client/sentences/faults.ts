@@ -82,6 +82,12 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
     remedy:
       "To keep their metadata, stop the controllers and run `quorate recover` with the directory of such a broker as `--use`. Deleting their `__cluster_metadata-0` can lose messages, and so can the restart of a broker on HTTP. Read docs/operating/backup.md#brokers-with-newer-metadata first.",
   },
+  "broker-stuck": {
+    cause:
+      "Brokers send heartbeats, but have stopped applying metadata. They do not learn when they become leaders.",
+    remedy:
+      "Check their logs, and the proxies between them and the controllers. If the cause is in a broker, restart it. Stop no other broker until then.",
+  },
   "brokers-silent": {
     cause:
       "All brokers have fallen silent together, so their fencing is on hold. They are listed as active, but may be down.",

@@ -176,7 +176,13 @@ test("each fault fires its own alert while it lasts, and after a repair between 
     ];
   });
   const firing = FAULT_NAMES.flatMap((fault) =>
-    (["controller-down", "broker-ahead", "brokers-silent", "replica-emptied"].includes(fault)
+    ([
+      "controller-down",
+      "broker-ahead",
+      "broker-stuck",
+      "brokers-silent",
+      "replica-emptied",
+    ].includes(fault)
       ? ["lasts"]
       : ["lasts", "repaired"]
     ).map((when) => `{alertname="${alertOf(fault)}",job="${fault} ${when}"}`),

@@ -63,7 +63,10 @@ export async function hostedCluster(context: Context, options?: Options) {
       const { value, offset } = await client.brokers.register({ broker_id, listeners });
       // After a timeout the gateway repeats the registration, whose record then follows the broker epoch.
       const body = { broker_epoch: value.broker_epoch, current_metadata_offset: offset! };
-      const sendHeartbeat = () => platform.clientOf(token).brokers.heartbeat(broker_id, body);
+      const sendHeartbeat = async () => {
+        const response = await platform.clientOf(token).brokers.heartbeat(broker_id, body);
+        body.current_metadata_offset = response.offset!;
+      };
       const timer = setInterval(() => sendHeartbeat().catch(() => undefined), 1000);
       onTestFinished(() => clearInterval(timer));
       await expect.poll(() => isFenced(broker_id)).toBe(false);

@@ -45,6 +45,8 @@ export class BrokerMonitor {
   #wasPaused = false;
   /** The brokers that stayed unfenced beyond their sessions at the last check, because all have fallen silent together. */
   heldBrokers: readonly BrokerState[] = [];
+  /** The brokers whose metadata offset was stuck at the last check. */
+  stuckBrokers: readonly BrokerState[] = [];
   /** Brokers whose emptied replicas kept a partition offline at the last check. */
   emptiedBrokers: readonly { readonly brokerId: number }[] = [];
 
@@ -135,6 +137,7 @@ export class BrokerMonitor {
     if (fencing !== null) return fencing;
     this.#nextCheckMs = nowMs + this.#sessionTimeoutMs / CHECKS_PER_SESSION;
     this.heldBrokers = view.brokers().filter((broker) => detector.isHeld(broker, nowMs));
+    this.stuckBrokers = view.brokers().filter((broker) => this.#sessions.isStuck(broker, nowMs));
     this.emptiedBrokers = firstBlockingReplicas(view);
     const returnMs = this.#sessions.massReturnMs;
     if (returnMs === null || this.#sessions.hasUnfinishedWork) return null;

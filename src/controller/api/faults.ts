@@ -37,6 +37,8 @@ export const FAULT_NAMES = [
   "quorum-conflict",
   /** This leader sends no records to brokers that have metadata which its log lacks. */
   "broker-ahead",
+  /** Unfenced brokers send heartbeats, but their metadata offset stays at one value behind the committed log. */
+  "broker-stuck",
   /** All brokers have fallen silent together, and this leader holds their fencing back. */
   "brokers-silent",
   /** A partition stays offline, because its eligible replica has lost its disk and the best survivor is not available. */

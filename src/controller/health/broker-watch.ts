@@ -3,6 +3,7 @@
  * those with emptied replicas that must not lead.
  */
 
+import { SeededSet } from "../../base/seeded-keys.ts";
 import type { ObserverGuard } from "../../raft/progress/observer-guard.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { FaultName } from "../api/faults.ts";
@@ -16,7 +17,7 @@ interface BrokerWatchParts {
   readonly faults: Faults;
   /** The findings of the active controller. */
   readonly monitor: () =>
-    | { readonly heldBrokers: Brokers; readonly emptiedBrokers: Brokers }
+    | Readonly<Record<"heldBrokers" | "stuckBrokers" | "emptiedBrokers", Brokers>>
     | undefined;
 }
 
@@ -32,8 +33,11 @@ export class BrokerWatch {
   /** To be called after each batch of events. A leader has periodic tasks, so this needs no deadline. */
   settle(nowMs: number): void {
     const { guard, replica, monitor } = this.#parts;
-    const { heldBrokers = [], emptiedBrokers = [] } = monitor() ?? {};
-    this.#report("broker-ahead", replica.isLeader ? guard.brokersAhead(nowMs) : [], nowMs);
+    const { heldBrokers = [], stuckBrokers = [], emptiedBrokers = [] } = monitor() ?? {};
+    const ahead = replica.isLeader ? guard.brokersAhead(nowMs) : [];
+    this.#report("broker-ahead", ahead, nowMs);
+    // A broker that is ahead is stuck too, but the remedy of a restart could lose its messages.
+    this.#report("broker-stuck", without(stuckBrokers, ahead), nowMs);
     this.#report("brokers-silent", heldBrokers, nowMs);
     this.#report("replica-emptied", emptiedBrokers, nowMs);
   }
@@ -49,4 +53,10 @@ export class BrokerWatch {
     const rest = brokers.length > ids.length ? " and others" : "";
     faults.explain(name, `${ids.length === 1 ? "broker" : "brokers"} ${list}${rest}`, nowMs);
   }
+}
+
+function without(brokers: Brokers, excluded: Brokers): Brokers {
+  if (excluded.length === 0) return brokers;
+  const ids = new SeededSet(excluded.map(({ brokerId }) => brokerId));
+  return brokers.filter(({ brokerId }) => !ids.has(brokerId));
 }

@@ -26,6 +26,7 @@ export const brokerCalls = {
         mixedQuorum: apachePeers.isMixed ? apachePeers.description : null,
         aheadIds: idsOfBrokersAhead(parts, metadata.view(), nowMs),
         isOverdue: (broker) => sessions.isOverdue(broker, nowMs),
+        isStuck: (broker) => sessions.isStuck(broker, nowMs),
       });
       // The check can take many events.
       const decidedMs = parts.scheduler.nowMs;

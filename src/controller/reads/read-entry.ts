@@ -34,7 +34,7 @@ export interface ReadContext {
   /** Undefined unless this controller is active. */
   readonly sessions:
     | (ReadonlyBrokerSessions &
-        Pick<BrokerSessions, "isOverdue" | "maxHeartbeatAgeMs" | "metadataOffset">)
+        Pick<BrokerSessions, "isOverdue" | "isStuck" | "maxHeartbeatAgeMs" | "metadataOffset">)
     | undefined;
   readonly detector?: Pick<FailureDetector, "canCheck"> | undefined;
   /** The brokers with metadata from a lost history; none unless this controller is active. */

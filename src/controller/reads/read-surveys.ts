@@ -86,11 +86,11 @@ export const surveyReads = {
     input: {},
     permission: describeCluster,
     run(view, _, { sessions, nowMs, aheadIds }) {
-      const absent = absentBrokers(
-        view,
-        (broker) => sessions?.isOverdue(broker, nowMs) ?? false,
-        aheadIds(),
-      );
+      const absent = absentBrokers(view, {
+        aheadIds: aheadIds(),
+        isOverdue: (broker) => sessions?.isOverdue(broker, nowMs) ?? false,
+        isStuck: (broker) => sessions?.isStuck(broker, nowMs) ?? false,
+      });
       const absentIds = absent.map(({ brokerId }) => brokerId);
       const running = view.brokers().filter(({ brokerId }) => !absentIds.includes(brokerId));
       const agesMs = running.map((broker) => sessions?.maxHeartbeatAgeMs(broker, nowMs) ?? 0);
@@ -112,17 +112,18 @@ export const surveyReads = {
       brokerIds: listOf(int32),
       absentIds: listOf(int32),
       aheadIds: v.optional(listOf(int32)),
+      stuckIds: v.optional(listOf(int32)),
       from: FROM,
     },
     permission: describeCluster,
-    *run(view, { brokerIds, absentIds, aheadIds = [], from }, { caller }) {
+    *run(view, { brokerIds, absentIds, aheadIds = [], stuckIds = [], from }, { caller }) {
       const permission = (operation: number) =>
         visibilityById(view, {
           isVisible: (topic) => caller.authorize(onTopic(operation, topic), { quiet: true }),
         });
       const mayDescribe = permission(AclOperation.DESCRIBE);
       const mayDescribeConfigs = permission(AclOperation.DESCRIBE_CONFIGS);
-      const check = new StopCheck(view, brokerIds, { absentIds, aheadIds });
+      const check = new StopCheck(view, brokerIds, { absentIds, aheadIds, stuckIds });
       const avoidable: NamedRisk[] = [];
       const unavoidable: NamedRisk[] = [];
       const search: Search = (position) => searchPartitions(view, brokerIds, position);

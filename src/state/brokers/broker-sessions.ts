@@ -9,6 +9,7 @@ import { type BrokerState, FIRST_PARTITION } from "../model/metadata-view.ts";
 import { LeaderlessSearch } from "../partitions/leaderless-elections.ts";
 import { BrokerDepartures } from "./broker-departures.ts";
 import { BrokerEvents } from "./broker-events.ts";
+import { MetadataStalls } from "./metadata-stalls.ts";
 import type { BrokerChanges, SessionChange } from "./session-change.ts";
 
 interface Session {
@@ -56,6 +57,7 @@ export class BrokerSessions {
   /** The partitions that need an election because their last survivor may have been on a broker that is now unregistered. */
   readonly awaitingSurvivor = new LeaderlessSearch("awaiting-survivor");
   readonly events = new BrokerEvents();
+  readonly stalls = new MetadataStalls();
   /** When a broker has last returned from a mass fencing; null once the preferred leaders are no longer awaited. */
   massReturnMs: number | null = null;
 
@@ -187,6 +189,11 @@ export class BrokerSessions {
   isOverdue(broker: BrokerState, nowMs: number): boolean {
     if (this.isGone(broker)) return true;
     return (this.sinceContactMs(broker, nowMs) ?? 0) > (this.#timeoutMs * 2) / 3;
+  }
+
+  /** True if the heartbeats of the broker arrive, but its metadata offset does not advance. */
+  isStuck(broker: BrokerState, nowMs: number): boolean {
+    return this.stalls.isStuck(broker) && !this.isOverdue(broker, nowMs);
   }
 
   /** The broker is in a controlled shutdown: it gets no further leaderships or replicas. */

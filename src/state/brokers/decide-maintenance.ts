@@ -11,7 +11,13 @@ import { int32, withWhat } from "../../limits/call-input.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { type Decision, responseOnly } from "../model/decision.ts";
 import type { BrokerMaintenance, BrokerState, MetadataView } from "../model/metadata-view.ts";
-import { absentBrokers, isOkToStop, StopCheck } from "./stop-check.ts";
+import {
+  absentBrokers,
+  type BrokerFindings,
+  isOkToStop,
+  otherBrokersOf,
+  StopCheck,
+} from "./stop-check.ts";
 
 /** In characters. */
 export const MAX_HOLDER_LENGTH = 200;
@@ -41,12 +47,9 @@ export const MAINTENANCE_CHANGE = v.variant("what", [
 ]);
 type MaintenanceChange = v.InferOutput<typeof MAINTENANCE_CHANGE>;
 
-interface MaintenanceContext {
+interface MaintenanceContext extends BrokerFindings {
   /** Says which voters are Apache controllers; null if none is. */
   readonly mixedQuorum: string | null;
-  /** The brokers with metadata from a lost history. */
-  readonly aheadIds: readonly number[];
-  isOverdue(broker: BrokerState): boolean;
 }
 
 export const RESTART_ADVICE =
@@ -96,10 +99,9 @@ export function* decideMaintenance(
 function* checking(
   { brokerId, allowsUnavoidable }: Extract<MaintenanceChange, { what: "enable" }>,
   view: MetadataView,
-  { isOverdue, aheadIds }: MaintenanceContext,
+  findings: BrokerFindings,
 ): Steps<Refusal | null> {
-  const absentIds = absentBrokers(view, isOverdue, aheadIds).map((absent) => absent.brokerId);
-  const check = new StopCheck(view, [brokerId], { absentIds, aheadIds });
+  const check = new StopCheck(view, [brokerId], otherBrokersOf(absentBrokers(view, findings)));
   for (const at of view.partitionsOfBroker(brokerId)) {
     check.examine(at);
     yield;

@@ -1,6 +1,6 @@
 /** The rule of `ok-to-stop` and of maintenance: what happens to a partition if some brokers stop now. */
 
-import { SeededSet } from "../../base/seeded-keys.ts";
+import { SeededMap, SeededSet } from "../../base/seeded-keys.ts";
 import {
   type BrokerState,
   isInMaintenance,
@@ -17,7 +17,7 @@ import { completeReassignment } from "../partitions/partition-change.ts";
 /** A broker whose replicas do not count, although ISRs may still list it. */
 export interface AbsentBroker {
   readonly brokerId: number;
-  readonly reason: "ahead" | "maintenance" | "fenced" | "stopping" | "silent";
+  readonly reason: "ahead" | "stuck" | "maintenance" | "fenced" | "stopping" | "silent";
   /** Of its maintenance. */
   readonly holder: string | null;
 }
@@ -34,15 +34,24 @@ export interface StopRisk {
 /** The partitions with each effect. `unavoidable` is a part of their sum. */
 export type RiskCounts = Record<StopRisk["effect"] | "unavoidable", number>;
 
-/** The brokers that count as stopped. `isOverdue` reports missing heartbeats: a dead broker stays in its ISRs until it is fenced. */
+/** What only the active controller knows about the brokers. */
+export interface BrokerFindings {
+  /** The brokers with metadata from a lost history. */
+  readonly aheadIds: readonly number[];
+  /** Reports missing heartbeats: a dead broker stays in its ISRs until it is fenced. */
+  isOverdue(broker: BrokerState): boolean;
+  isStuck(broker: BrokerState): boolean;
+}
+
+/** The brokers that count as stopped. */
 export function absentBrokers(
   view: MetadataView,
-  isOverdue: (broker: BrokerState) => boolean,
-  aheadIds: readonly number[],
+  { aheadIds, isOverdue, isStuck }: BrokerFindings,
 ): AbsentBroker[] {
   const ahead = new SeededSet(aheadIds);
   function reasonOf(broker: BrokerState): AbsentBroker["reason"] | null {
     if (ahead.has(broker.brokerId)) return "ahead";
+    if (isStuck(broker)) return "stuck";
     if (isInMaintenance(broker)) return "maintenance";
     if (broker.fenced) return "fenced";
     if (!isActive(view, broker.brokerId)) return "stopping";
@@ -62,7 +71,24 @@ interface OtherBrokers {
   readonly absentIds: readonly number[];
   /** The absent brokers that run with metadata from a lost history. */
   readonly aheadIds: readonly number[];
+  /** The absent brokers that run, but no longer apply metadata. */
+  readonly stuckIds: readonly number[];
 }
+
+/** The absent brokers in the form that `StopCheck` takes. */
+export function otherBrokersOf(absent: readonly AbsentBroker[]): OtherBrokers {
+  const idsOf = (brokers: readonly AbsentBroker[]) => brokers.map(({ brokerId }) => brokerId);
+  return {
+    absentIds: idsOf(absent),
+    aheadIds: idsOf(absent.filter(({ reason }) => reason === "ahead")),
+    stuckIds: idsOf(absent.filter(({ reason }) => reason === "stuck")),
+  };
+}
+
+const UNINFORMED_CAUSES = {
+  "broker-ahead": "has newer metadata than the quorum",
+  "broker-stuck": "has stopped applying metadata",
+};
 
 export class StopCheck {
   /** Why the other replicas of the partitions with an avoidable risk do not count, with the remedies. */
@@ -72,18 +98,21 @@ export class StopCheck {
   readonly #minIsr: MinIsr;
   readonly #stopping: SeededSet<number>;
   readonly #absent: SeededSet<number>;
-  readonly #ahead: SeededSet<number>;
+  /** The other brokers that learn of no change, with their faults. */
+  readonly #uninformed = new SeededMap<number, keyof typeof UNINFORMED_CAUSES>();
 
   constructor(
     view: MetadataView,
     stoppingIds: readonly number[],
-    { absentIds, aheadIds }: OtherBrokers,
+    { absentIds, aheadIds, stuckIds }: OtherBrokers,
   ) {
     this.#view = view;
     this.#minIsr = new MinIsr(view);
     this.#stopping = new SeededSet(stoppingIds);
     this.#absent = new SeededSet([...stoppingIds, ...absentIds]);
-    this.#ahead = new SeededSet(aheadIds.filter((id) => !this.#stopping.has(id)));
+    for (const id of aheadIds) this.#uninformed.set(id, "broker-ahead");
+    for (const id of stuckIds) this.#uninformed.set(id, "broker-stuck");
+    for (const id of stoppingIds) this.#uninformed.delete(id);
   }
 
   /**
@@ -107,9 +136,10 @@ export class StopCheck {
     for (const id of partition.replicas) {
       if (this.reasons.size >= MAX_STOP_REASONS) return;
       if (this.#stopping.has(id) || remainingIsr.includes(id)) continue;
-      if (this.#ahead.has(id)) {
+      const fault = this.#uninformed.get(id);
+      if (fault !== undefined) {
         this.reasons.add(
-          `Broker ${id} has newer metadata than the quorum, and would not learn of a new leader or ISR: see docs/operating/faults.md#broker-ahead.`,
+          `Broker ${id} ${UNINFORMED_CAUSES[fault]}, and would not learn of a new leader or ISR: see docs/operating/faults.md#${fault}.`,
         );
         continue;
       }
@@ -144,12 +174,12 @@ export class StopCheck {
   /** The ELR does not count: its members acknowledge no writes. */
   #riskOf(at: PartitionAt): StopRisk | null {
     const { isr, replicas } = at.partition;
-    // Enough other replicas do not help: a broker that is ahead can be elected without learning of it, and cannot shrink an ISR.
-    const isStuck = replicas.some((id) => this.#ahead.has(id));
-    if (!isStuck && !this.#isAffected(at)) return null;
+    // Enough other replicas do not help: a broker that is ahead or stuck can be elected without learning of it, and cannot shrink an ISR.
+    const hasUninformed = replicas.some((id) => this.#uninformed.has(id));
+    if (!hasUninformed && !this.#isAffected(at)) return null;
     const minIsr = this.#minIsr.of(at);
     const remainingIsr = isr.filter((id) => !this.#absent.has(id));
-    if (isStuck) return { effect: "offline", isUnavoidable: false, remainingIsr, minIsr };
+    if (hasUninformed) return { effect: "offline", isUnavoidable: false, remainingIsr, minIsr };
     const effect = effectOf(remainingIsr, minIsr);
     if (effect === null) return null;
     const otherReplicas = replicas.filter((id) => !this.#stopping.has(id));

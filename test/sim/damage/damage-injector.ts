@@ -324,7 +324,7 @@ export class DamageInjector {
 }
 
 function reportsNoDamage({ instance }: ControllerHost): boolean {
-  const unrelated = ["clock-skewed", "replica-emptied"];
+  const unrelated = ["clock-skewed", "broker-stuck", "replica-emptied"];
   return (
     instance?.node.parts?.faults.current.every(({ name }) => unrelated.includes(name)) === true
   );

@@ -9,10 +9,6 @@ const LOST = { brokerId: 12, after: 9999 };
 const REASON =
   "Broker 12 has newer metadata than the quorum, and would not learn of a new leader or ISR: see docs/operating/faults.md#broker-ahead.";
 
-function faultsOf({ gateway: { cluster } }: RestartCluster) {
-  return cluster.status(cluster.leader()).faults.map(({ name, detail }) => `${name}: ${detail}`);
-}
-
 async function watchAhead({ client }: Pick<RestartCluster, "client">): Promise<void> {
   await expect(client.log.watch(LOST).next()).rejects.toMatchObject({ errorCode: 41001 });
 }
@@ -38,7 +34,7 @@ test.each([
       (await gateway.get(`/stop-check?broker_ids=${id}&allow_unavoidable=true`)).body;
     await client.topicConfigs.set("orders", "min.insync.replicas", "1");
     await getAhead(cluster);
-    expect(faultsOf(cluster)).toEqual(["broker-ahead: broker 12"]);
+    expect(cluster.faults()).toEqual(["broker-ahead: broker 12"]);
     expect(await check(11)).toMatchObject({
       is_ok: false,
       offline_partitions: 2,
@@ -48,7 +44,7 @@ test.each([
     await expect(client.brokers.enableMaintenance(11, { holder: "h" })).rejects.toThrow(REASON);
     expect((await check(12)).is_ok).toBe(true);
     await cluster.run(12);
-    expect([(await check(11)).is_ok, faultsOf(cluster)]).toEqual([true, []]);
+    expect([(await check(11)).is_ok, cluster.faults()]).toEqual([true, []]);
   },
 );
 
@@ -60,7 +56,7 @@ test("a watcher without the permission of brokers raises no fault", async () => 
     ...{ principal: "User:a", host: "*", operation: "READ", permission: "ALLOW" },
   });
   await watchAhead(liveClient(gateway, { token: await gateway.makeToken("User:a") }));
-  expect(faultsOf(cluster)).toEqual([]);
+  expect(cluster.faults()).toEqual([]);
 });
 
 test("with quorate.broker.truncation.enable, a broker that is ahead gets an image", async () => {
@@ -69,5 +65,14 @@ test("with quorate.broker.truncation.enable, a broker that is ahead gets an imag
   const watch = cluster.client.log.watch(LOST);
   expect((await watch.next()).value?.isImage).toBe(true);
   await watch.return();
-  expect(faultsOf(cluster)).toEqual([]);
+  expect(cluster.faults()).toEqual([]);
+});
+
+test("a broker that is ahead is not also reported as stuck", async () => {
+  const cluster = await RestartCluster.start();
+  cluster.offsets.set(12, 1).set(13, 1);
+  await cluster.run(28);
+  fetchAhead(cluster);
+  await cluster.run(4);
+  expect(cluster.faults()).toEqual(["broker-ahead: broker 12", "broker-stuck: broker 13"]);
 });

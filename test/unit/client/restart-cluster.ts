@@ -17,6 +17,8 @@ export class RestartCluster {
   readonly client: QuorateClient;
   /** The epochs of the brokers that send heartbeats. */
   readonly running = new Map<number, number>();
+  /** The offsets that brokers report instead of the newest one. */
+  readonly offsets = new Map<number, number>();
   readonly #racks: typeof RACKS;
 
   private constructor(gateway: LiveGateway, racks: typeof RACKS) {
@@ -86,9 +88,11 @@ export class RestartCluster {
   /** Advances the time, with heartbeats at the start and after every two seconds. */
   async run(seconds: number): Promise<void> {
     for (let elapsed = 0; elapsed <= seconds; elapsed += 2) {
-      const current_metadata_offset = this.#view().offset;
-      for (const [id, broker_epoch] of this.running)
+      const { offset } = this.#view();
+      for (const [id, broker_epoch] of this.running) {
+        const current_metadata_offset = this.offsets.get(id) ?? offset;
         await this.client.brokers.heartbeat(id, { broker_epoch, current_metadata_offset });
+      }
       this.gateway.cluster.run(elapsed < seconds ? 2000 : 300);
     }
   }
@@ -113,6 +117,12 @@ export class RestartCluster {
       ],
     });
     return topics[0]?.partitions[0]?.errorCode;
+  }
+
+  /** The names and details of the faults of the active controller. */
+  faults(): string[] {
+    const { cluster } = this.gateway;
+    return cluster.status(cluster.leader()).faults.map(({ name, detail }) => `${name}: ${detail}`);
   }
 
   async leaders(topic = "orders"): Promise<number[]> {

@@ -8,7 +8,11 @@ import {
   RESTART_ADVICE,
 } from "../../../src/state/brokers/decide-maintenance.ts";
 import type { AbsentBroker } from "../../../src/state/brokers/stop-check.ts";
-import { isOkToStop, MAX_STOP_REASONS } from "../../../src/state/brokers/stop-check.ts";
+import {
+  isOkToStop,
+  MAX_STOP_REASONS,
+  otherBrokersOf,
+} from "../../../src/state/brokers/stop-check.ts";
 import type { BrokerState } from "../../../src/state/model/metadata-view.ts";
 import { badRequest, notFound, unavailable } from "../http/kafka-error.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
@@ -110,8 +114,6 @@ async function readRisks(
   ids: readonly number[],
   absent: readonly AbsentBroker[],
 ) {
-  const absentIds = absent.map((one) => one.brokerId);
-  const aheadIds = absent.filter((one) => one.reason === "ahead").map((one) => one.brokerId);
   const counts = { offline: 0, "under-min-isr": 0, unavoidable: 0 };
   const avoidable: NamedRisk[] = [];
   const unavoidable: NamedRisk[] = [];
@@ -119,8 +121,7 @@ async function readRisks(
   const parts = quorumClient.survey({
     what: "stop-risks",
     brokerIds: ids,
-    absentIds,
-    aheadIds,
+    ...otherBrokersOf(absent),
     from: null,
   });
   for await (const part of parts) {

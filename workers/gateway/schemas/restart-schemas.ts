@@ -18,7 +18,7 @@ const partitionAtRisk = v.strictObject({
 
 const absentBroker = v.strictObject({
   broker_id: int,
-  reason: v.picklist(["maintenance", "fenced", "stopping", "silent", "ahead"]),
+  reason: v.picklist(["maintenance", "fenced", "stopping", "silent", "ahead", "stuck"]),
   holder: v.pipe(v.nullable(v.string()), v.description("Of its maintenance.")),
 });
 

@@ -33,10 +33,13 @@ export const BROKER_HANDLERS = {
   brokerHeartbeat: mutation((view, request, { nowMs, responder }, scope) => {
     const context = departureContext(scope, nowMs);
     const decision = scope.sessions.apply(decideBrokerHeartbeat(request, view, context));
+    const accepted = decision.sessionChanges.find((change) => change.kind === "heartbeat");
+    if (accepted === undefined) return decision;
+    const { broker, metadataOffset } = accepted;
+    const { sessions, metadata } = scope;
+    sessions.stalls.onHeartbeat(broker, metadataOffset, metadata.committedEndOffset, nowMs);
     // A broker on HTTP has no connection whose end would show that its process is gone.
-    const isLastOverHttp = decision.response.shouldShutDown && responder.reply !== undefined;
-    const broker = isLastOverHttp ? view.broker(request.brokerId) : null;
-    if (broker !== null) scope.sessions.onGone(broker);
+    if (decision.response.shouldShutDown && responder.reply !== undefined) sessions.onGone(broker);
     return decision;
   }),
   unregisterBroker: mutation((_view, request, _context, scope) =>
