@@ -2868,7 +2868,10 @@ export interface RegisterBrokerRequest {
    * process has flushed all its data.
    */
   readonly previous_broker_epoch?: number | null | undefined;
-  /** The supported features. Default: the finalized features of the cluster. */
+  /**
+   * The supported features, which limit upgrades. The name `*` stands for all that are not
+   * listed. Default: every level of every feature.
+   */
   readonly features?:
     | readonly {
         /** The name of the feature. */

@@ -7,6 +7,7 @@ import {
   Permission,
   ResourceType,
 } from "../../protocol/acl-vocabulary.ts";
+import { ANY_FEATURE } from "../../state/features/features.ts";
 import type {
   BrokerState,
   ControllerState,
@@ -131,8 +132,13 @@ function listenersJson(endpoints: readonly Endpoint[]) {
   }));
 }
 
+/** Omits the ranges that repeat that of `ANY_FEATURE`, because each broker's watch has the items of all brokers. */
 function featuresJson(features: readonly FeatureRange[]) {
-  return features.map(({ name, minVersion, maxVersion }) => ({
+  const any = features.findLast(({ name }) => name === ANY_FEATURE);
+  const distinct = features.filter(
+    (one) => one === any || one.minVersion !== any?.minVersion || one.maxVersion !== any.maxVersion,
+  );
+  return distinct.map(({ name, minVersion, maxVersion }) => ({
     name,
     min_version: minVersion,
     max_version: maxVersion,

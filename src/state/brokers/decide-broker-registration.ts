@@ -5,7 +5,7 @@ import { SeededSet } from "../../base/seeded-keys.ts";
 import { type Uuid, uuidToBytes } from "../../base/uuid.ts";
 import type { RequestOf, ResponseInit } from "../../protocol/apis.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
-import { ELR_FEATURE, kraftVersionOf } from "../features/features.ts";
+import { ANY_FEATURE, ELR_FEATURE, kraftVersionOf } from "../features/features.ts";
 import { MetadataVersion, registerBrokerRecordVersion } from "../features/metadata-version.ts";
 import { type BrokerState, MAX_LOG_DIRS, type MetadataView } from "../model/metadata-view.ts";
 import { departureCause } from "./broker-departures.ts";
@@ -142,7 +142,7 @@ function isReserved(directory: Uuid): boolean {
   return bytes.subarray(0, 15).every((byte) => byte === 0) && (bytes[15] ?? 0) < 100;
 }
 
-/** The broker must support every finalized level. A feature that it does not list it supports at level 0 only. */
+/** The broker must support every finalized level. A feature that it does not list it supports at level 0 only, or as `ANY_FEATURE` says. */
 function featureError({ features }: Request, view: MetadataView): number {
   const finalized = new Map([...view.features(), ["kraft.version", kraftVersionOf(view)]]);
   for (const { name, minSupportedVersion, maxSupportedVersion } of features) {
@@ -152,7 +152,8 @@ function featureError({ features }: Request, view: MetadataView): number {
   }
   const names = new SeededSet(features.map(({ name }) => name));
   if (!names.has("metadata.version")) return ErrorCode.INVALID_REGISTRATION;
-  const isComplete = [...finalized].every(([name, level]) => level === 0 || names.has(name));
+  const maxLevel = features.findLast(({ name }) => name === ANY_FEATURE)?.maxSupportedVersion ?? 0;
+  const isComplete = [...finalized].every(([name, level]) => level <= maxLevel || names.has(name));
   return isComplete ? ErrorCode.NONE : ErrorCode.UNSUPPORTED_VERSION;
 }
 

@@ -12,6 +12,7 @@ import { HashedMap } from "../java/hashed-map.ts";
 import { clipMessage, type Decision, responseOnly } from "../model/decision.ts";
 import { ConfigResource, type FeatureRange, type MetadataView } from "../model/metadata-view.ts";
 import {
+  ANY_FEATURE,
   ELR_FEATURE,
   FEATURES,
   KRAFT_FEATURE,
@@ -163,7 +164,9 @@ function supportProblem(
 ): string | null {
   // Of duplicate ranges the last one wins.
   const { minVersion, maxVersion } =
-    supported.findLast(({ name }) => name === feature) ?? NOT_SUPPORTED;
+    supported.findLast(({ name }) => name === feature) ??
+    supported.findLast(({ name }) => name === ANY_FEATURE) ??
+    NOT_SUPPORTED;
   if (level >= minVersion && level <= maxVersion) return null;
   if (maxVersion === 0) return `${node} does not support this feature.`;
   const range = minVersion === maxVersion ? `${minVersion}` : `${minVersion}-${maxVersion}`;

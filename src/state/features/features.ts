@@ -5,6 +5,8 @@ import { METADATA_FEATURE, MetadataVersion } from "./metadata-version.ts";
 
 export const ELR_FEATURE = "eligible.leader.replicas.version";
 export const KRAFT_FEATURE = "kraft.version";
+/** In a registration, the name of the range for all features that it does not list. Brokers on HTTP use it; Kafka ignores it. */
+export const ANY_FEATURE = "*";
 
 /**
  * The highest kraft.version: voters are in the log (KIP-853). A static quorum has level 0. The level is a control record and

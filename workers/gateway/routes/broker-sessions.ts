@@ -5,6 +5,7 @@ import { ErrorCode } from "../../../src/base/error-code.ts";
 import { type Uuid, uuidFromBytes } from "../../../src/base/uuid.ts";
 import { SECURITY_PROTOCOLS } from "../../../src/controller/properties/listeners.ts";
 import type { RequestInit } from "../../../src/protocol/apis.ts";
+import { ANY_FEATURE, SUPPORTED_FEATURES } from "../../../src/state/features/features.ts";
 import { badRequest, kafkaError, lostHistory, requireNoError } from "../http/kafka-error.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
 import {
@@ -22,7 +23,8 @@ import { BROKER_SCHEMAS } from "../schemas/broker-schemas.ts";
 import { BROKERS } from "./brokers.ts";
 
 const name = v.pipe(text(249), v.minLength(1, "must not be empty"));
-const level = integer(0, 32767);
+const MAX_LEVEL = 32767;
+const level = integer(0, MAX_LEVEL);
 export const directories = (description: string) =>
   v.optional(v.pipe(listOf(uuid, 1000), v.description(description)));
 
@@ -125,25 +127,22 @@ const registration = fields({
         (items) => areDistinct(items, (item) => item.name),
         "must not have duplicate feature names",
       ),
-      v.description("The supported features. Default: the finalized features of the cluster."),
+      v.description(
+        "The supported features, which limit upgrades. The name `*` stands for all that are not listed. Default: every level of every feature.",
+      ),
     ),
   ),
 });
 
-type Features = NonNullable<RequestInit<"brokerRegistration">["features"]>;
-
 /**
- * The features of a broker that registers without any: the current levels of the cluster. They are read as the gateway,
- * because registering does not require the permission to describe them.
+ * The features of a broker that registers without any. The JSON that it reads is the same at all levels, and its registration
+ * can outlast this build. The names are for controllers that do not know `ANY_FEATURE`, such as Apache's.
  */
-async function featuresOfCluster(quorumClient: QuorumClient): Promise<Features> {
-  const { features } = await quorumClient.readAsGateway({ what: "cluster" });
-  return Object.entries(features).map(([feature, finalized]) => ({
-    name: feature,
-    minSupportedVersion: feature === "metadata.version" ? finalized : 0,
-    maxSupportedVersion: finalized,
-  }));
-}
+const ALL_FEATURES = [ANY_FEATURE, ...SUPPORTED_FEATURES.map(({ name }) => name)].map((name) => ({
+  name,
+  minSupportedVersion: 0,
+  maxSupportedVersion: MAX_LEVEL,
+}));
 
 /** The directory of a broker that names none. It depends only on the id, so that it also outlasts an unregistration. */
 function defaultDirectory(id: number): Uuid {
@@ -199,7 +198,7 @@ const register = route({
         name: feature.name,
         minSupportedVersion: feature.min_version,
         maxSupportedVersion: feature.max_version,
-      })) ?? (await featuresOfCluster(call.quorumClient));
+      })) ?? ALL_FEATURES;
     const request: RequestInit<"brokerRegistration"> = {
       brokerId: body.broker_id,
       clusterId,

@@ -271,3 +271,18 @@ test.each([
     expect((await partition()).elr).toEqual(elr);
   },
 );
+
+test("the range * covers the features that a registration does not list, such as those of a later build", async () => {
+  const features = [
+    { name: "*", min_version: 0, max_version: 32767 },
+    { name: "metadata.version", min_version: 25, max_version: 26 },
+  ];
+  await start(101, { features });
+  expect((await gateway.get("/brokers/101")).body.features).toEqual(features);
+  const upgrade = (feature_name: string, level: number) =>
+    gateway.ask("POST", "/features:update", { data: [{ feature_name, level }] });
+  expect((await upgrade("share.version", 1)).status).toBe(204);
+  expect((await upgrade("metadata.version", 27)).body.message).toContain(
+    "Broker 101 only supports versions 25-26",
+  );
+});

@@ -98,12 +98,7 @@ test("a broker is registered, unfenced, described, fenced and unregistered", asy
     listeners: [
       { name: "PLAINTEXT", host: "10.0.0.1", port: 9092, security_protocol: "PLAINTEXT" },
     ],
-    features: [
-      { name: "group.version", min_version: 0, max_version: 1 },
-      { name: "kraft.version", min_version: 0, max_version: 1 },
-      { name: "metadata.version", min_version: 25, max_version: 25 },
-      { name: "transaction.version", min_version: 0, max_version: 2 },
-    ],
+    features: [{ name: "*", min_version: 0, max_version: 32767 }],
     log_dirs,
     configs: { related: `${url}/brokers/101/configs` },
     partition_replicas: { related: `${url}/brokers/101/partition-replicas` },
