@@ -56,7 +56,7 @@ function addTokenCommands(program: Command): void {
   addClientCommand(token, "create", "create an access token and print it")
     .option(
       "--principal <name>",
-      "principal, such as User:alice, or Broker:<name> for a bridge (default: your own)",
+      "principal, such as User:alice, or Broker:<name> for a broker or bridge (default: your own)",
     )
     .option("--description <text>", "description, shown by `token list`")
     .option("--expires-in <seconds>", "lifetime in seconds (default: unlimited)", integerOf)
@@ -85,7 +85,7 @@ function addTokenCommands(program: Command): void {
   )
     .option(
       "--overlap <seconds>",
-      "seconds the old secret stays valid (default: 0; required for a bridge)",
+      "seconds the old secret stays valid (default: 0; required for a broker or bridge)",
       integerOf,
     )
     .action(

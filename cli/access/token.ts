@@ -56,12 +56,13 @@ export async function rotateToken(
     isBrokerPrincipal((await client.accessTokens.get(tokenId)).value.principal)
   ) {
     throw usageError(
-      "Bridges use this token, and their brokers would be fenced. Pass --overlap with the seconds you need to give every bridge the new one.",
+      "The brokers that use this token would be fenced. Pass --overlap with the seconds you need to give every broker or bridge the new one.",
     );
   }
   const overlapSeconds = givenSeconds ?? 0;
   const { value } = await client.accessTokens.rotate(tokenId, { overlap_seconds: overlapSeconds });
-  const overlap = `The old secret stays valid for ${overlapSeconds} s. Replace it everywhere: its use after that revokes the token.`;
+  const effect = isBrokerPrincipal(value.principal) ? "is refused" : "revokes the token";
+  const overlap = `The old secret stays valid for ${overlapSeconds} s. Replace it everywhere: its use after that ${effect}.`;
   return outputOf(value, `Rotated access token ${tokenId}. ${overlap}`);
 }
 

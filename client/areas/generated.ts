@@ -1306,7 +1306,7 @@ export class AccessTokensEndpoints extends Area {
 
   /**
    * Rotate an access token. Only this response contains the new token. No permission is needed
-   * for the caller's own token.
+   * for the caller's own token, unless the caller is a broker.
    * @returns Rotated.
    */
   rotate(

@@ -3303,12 +3303,13 @@ export interface CreateAccessTokenRequest {
 
 /**
  * The request body of rotateAccessToken ("Rotate an access token"). Only this response
- * contains the new token. No permission is needed for the caller's own token.
+ * contains the new token. No permission is needed for the caller's own token, unless the
+ * caller is a broker.
  */
 export interface RotateAccessTokenRequest {
   /**
    * The seconds for which the previous secret stays valid, except for changes of tokens. Its
-   * later use revokes the token. Default: 0.
+   * later use revokes the token, unless that is a broker's. Default: 0.
    */
   readonly overlap_seconds?: number | undefined;
 }

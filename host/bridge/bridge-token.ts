@@ -2,7 +2,7 @@
 
 import { readSecretFile } from "../storage/secrets/secret-sources.ts";
 
-/** Follows the token file, and withholds a secret that the gateway has refused: retrying a replaced one revokes its successor. */
+/** Follows the token file, and withholds a secret that the gateway has refused: retrying a replaced one can revoke its successor. */
 export class BridgeToken {
   readonly #path: string | undefined;
   #text: string | undefined;

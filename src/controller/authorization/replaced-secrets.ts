@@ -2,6 +2,9 @@
  * The secret that a rotation has replaced may have leaked. During the overlap it cannot change access tokens. Its use after
  * the overlap shows that two parties hold the token, and the controller cannot tell which of them has rotated it. It then
  * revokes the token, as OAuth does for refresh tokens (RFC 9700, section 4.14.2).
+ *
+ * The token of a broker is exempt, because a broker retries for ever, and would lock out the others that share its token. Such
+ * a token cannot rotate itself, so its new secret has never gone to a thief of the old one.
  */
 
 import { hexToBytes } from "@noble/hashes/utils.js";
@@ -20,6 +23,7 @@ import type { QuorumClock } from "../health/quorum-clock.ts";
 import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import type { EventLog } from "../reporting/event-log.ts";
 import type { Scheduler } from "../scheduling/scheduler.ts";
+import { isBrokerPrincipal } from "./broker-principal.ts";
 import { clientHost } from "./client-host.ts";
 
 /** Requests that were in flight at the end of the overlap, and their retries, are only refused. */
@@ -87,6 +91,7 @@ export class ReplacedSecrets {
     // Without an administrator's token no other token could ever be created.
     const revoked =
       !isFirstSecret &&
+      !isBrokerPrincipal(principal) &&
       (!settings.config.httpAuthenticationRequired ||
         (yield* hasAdministratorToken(settings, metadata.view(), tokenId)));
     if (revoked)

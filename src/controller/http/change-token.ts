@@ -14,6 +14,7 @@ import {
 import { type Decision, responseOnly } from "../../state/model/decision.ts";
 import type { AccessTokenState, MetadataView } from "../../state/model/metadata-view.ts";
 import { TOKEN_CHANGE, type TokenChange } from "../api/access-tokens.ts";
+import { isBrokerPrincipal } from "../authorization/broker-principal.ts";
 import { tokenIdOf } from "../authorization/caller.ts";
 import { replacedSecretDenial } from "../authorization/replaced-secrets.ts";
 import { isLastAdministratorToken } from "../config/administrator.ts";
@@ -40,9 +41,12 @@ export const tokenCalls = {
     reply: "token-changed",
     name: ({ change }) => TOKEN_REQUESTS[change.what],
     resources: ({ change }) => [`AccessToken:${change.tokenId}`],
-    // A caller may rotate and revoke its own access token.
-    permission: ({ change }, caller) =>
-      change.what !== "create" && change.tokenId === tokenIdOf(caller) ? null : alterCluster(),
+    // A caller may rotate and revoke its own access token. replaced-secrets.ts says why a broker must not rotate it.
+    permission({ change: { what, tokenId } }, caller) {
+      const isSelfService =
+        what === "revoke" || (what === "rotate" && !isBrokerPrincipal(caller.principal));
+      return isSelfService && tokenId === tokenIdOf(caller) ? null : alterCluster();
+    },
     denial: ({ change }, { metadata }, sender) =>
       replacedSecretDenial(metadata.view(), change, sender?.credentials ?? null),
     // A leaked token may have used up the rate of its principal.

@@ -93,6 +93,22 @@ test("the use of a replaced secret 10 s after the overlap is logged and revokes 
   ]);
 });
 
+test("a broker cannot rotate its token, and its retries with the replaced secret revoke nothing", () => {
+  const { cluster, admin } = clusterWithTopic();
+  const tokenId = "another-one-";
+  admin.change(newToken("Broker:101"));
+  const old = new HttpClient(cluster, { tokenId, secret: "s" });
+  const current = new HttpClient(cluster, { tokenId, secret: "second" });
+  expect(verdict(old.change(rotation(tokenId, "stolen", 0)))).toBe(DENIED);
+  admin.change(rotation(tokenId, "second", 0));
+  for (let i = 0; i < 7; i++) {
+    cluster.run(10_000);
+    expect([old, current].map(isAuthenticated)).toEqual([false, true]);
+  }
+  expect(reports(cluster)).toMatchObject([{ revoked: false }, { revoked: false }]);
+  expect(verdict(current.change({ what: "revoke", tokenId }))).toBe("token-changed");
+});
+
 test("the secret that follows from the bootstrap token revokes nothing", () => {
   const { cluster, admin } = clusterWithTopic();
   admin.change(newToken("User:admin"));

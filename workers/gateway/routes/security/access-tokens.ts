@@ -159,7 +159,7 @@ const rotate = route({
   tag: "Security",
   summary: "Rotate an access token",
   description:
-    "Only this response contains the new token. No permission is needed for the caller's own token.",
+    "Only this response contains the new token. No permission is needed for the caller's own token, unless the caller is a broker.",
   params: { token_id: tokenId },
   noIdempotencyReason: SECRET_NOT_STORED,
   body: fields({
@@ -167,7 +167,7 @@ const rotate = route({
       v.pipe(
         integer(0, MAX_OVERLAP_SECONDS),
         v.description(
-          "The seconds for which the previous secret stays valid, except for changes of tokens. Its later use revokes the token.",
+          "The seconds for which the previous secret stays valid, except for changes of tokens. Its later use revokes the token, unless that is a broker's.",
         ),
       ),
       0,
