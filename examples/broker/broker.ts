@@ -15,7 +15,9 @@ import { MessageLog } from "./message-log.ts";
 import { Partition } from "./partition.ts";
 
 const { QUORATE_URL: url = "http://127.0.0.1:8080", PORT, DATA_DIR } = process.env;
-const { QUORATE_CLUSTER: cluster, QUORATE_TOKEN: token } = process.env;
+const { QUORATE_CLUSTER: cluster, QUORATE_TOKEN, QUORATE_TOKEN_FILE: tokenPath } = process.env;
+// The client calls the function for each request, so a new token needs no restart.
+const token = tokenPath ? () => fs.readFileSync(tokenPath, "utf8") : QUORATE_TOKEN;
 const brokerId = Number(process.argv[2]);
 const print = (line: string) => console.log(`broker ${process.argv[2] ?? "without id"}: ${line}`);
 if (!Number.isInteger(brokerId)) fail("Give its id, as in: npm run example -- 101");

@@ -2,7 +2,7 @@
 
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
@@ -29,6 +29,7 @@ export class ExampleFleet {
   readonly #env: Readonly<Record<string, string>>;
   readonly #ports: readonly number[];
   readonly #folder = mkdtempSync(join(tmpdir(), "quorate-example-"));
+  readonly #tokenPath = join(this.#folder, "broker.token");
   readonly #running = new Map<number, ChildProcess>();
   readonly #acknowledged: { partition: number; offset: number; value: string }[] = [];
   #writers: Promise<void>[] = [];
@@ -43,6 +44,7 @@ export class ExampleFleet {
     this.#expect = expect;
     this.#env = { QUORATE_URL: url, QUORATE_TOKEN: token, NODE_NO_WARNINGS: "1" };
     this.#ports = ports;
+    this.setToken(token);
     onTestFinished(async ({ task }) => {
       if (task.result?.state === "fail") process.stderr.write(this.output);
       await this.stopWriting();
@@ -67,9 +69,15 @@ export class ExampleFleet {
     });
   }
 
+  /** Replaces the token of all brokers, also of those that run. */
+  setToken(token: string): void {
+    writeFileSync(`${this.#tokenPath}.new`, `${token}\n`);
+    renameSync(`${this.#tokenPath}.new`, this.#tokenPath);
+  }
+
   async start(id: number): Promise<void> {
     const own = { PORT: String(this.#ports[id - FIRST_ID]), DATA_DIR: this.#dataOf(id) };
-    const env = { ...process.env, ...this.#env, ...own };
+    const env = { ...process.env, ...this.#env, ...own, QUORATE_TOKEN_FILE: this.#tokenPath };
     const child = spawn(process.execPath, ["examples/broker/broker.ts", String(id)], {
       cwd: ROOT,
       env,
