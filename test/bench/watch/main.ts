@@ -103,11 +103,17 @@ class Broker extends Connection {
 
   async register(broker_id: number): Promise<void> {
     const listeners = [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092 }];
-    const response = await this.send("/brokers", {
+    const body = {
       broker_id,
       listeners,
+      incarnation_id: crypto.randomUUID(),
       log_dirs: [crypto.randomUUID()],
-    });
+    };
+    let response: IncomingMessage | undefined;
+    while (response === undefined)
+      response = await this.send("/brokers", body).catch(
+        (error) => void countFailure("registration", error),
+      );
     void this.#run(broker_id, JSON.parse(await text(response)).broker_epoch);
   }
 

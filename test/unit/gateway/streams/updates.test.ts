@@ -6,6 +6,7 @@ import { encodeBase64Url } from "../../../../src/base/base64.ts";
 import type { WatchFilter } from "../../../../src/controller/api/watch.ts";
 import type { ApiRequest } from "../../../../src/controller/call-table.ts";
 import { MetadataReader } from "../../../../src/state/table/metadata-reader.ts";
+import { brokerRow } from "../../../../src/state/table/rows/broker-row.ts";
 import { LiveGateway } from "../live-gateway.ts";
 
 const properties = {
@@ -109,7 +110,7 @@ test("a read is woken neither by NoOpRecords nor by the changes that its filter 
 });
 
 test("in a large fleet a broker learns of others a little later, and of its partitions at once", async () => {
-  await gateway.join(...indexes(100).map((index) => 200 + index));
+  await gateway.join(...indexes(50).map((index) => 200 + index));
   const { position } = await read();
   const replies = [101, 102].map((brokerId) => startRead(position, { brokerId }));
   await gateway.join(103);
@@ -118,6 +119,24 @@ test("in a large fleet a broker learns of others a little later, and of its part
   expect(replies.map((reply) => reply()?.kind)).toEqual(["watched", undefined]);
   gateway.cluster.run(500);
   expect(replies[1]?.()?.kind).toBe("watched");
+});
+
+test("the work for a joining broker does not grow with the fleet", async () => {
+  const decodedFor = async (brokerId: number) => {
+    const { position } = await read();
+    const decode = vi.spyOn(brokerRow, "decode");
+    await gateway.join(brokerId);
+    await read(position);
+    const count = decode.mock.calls.length;
+    decode.mockRestore();
+    return count;
+  };
+  await gateway.join(...indexes(40).map((index) => 200 + index));
+  expect(await decodedFor(103)).toBeLessThan(40);
+  const ids = (await gateway.get("/brokers")).body.data.map(
+    (one: { broker_id: number }) => one.broker_id,
+  );
+  expect(ids.slice(0, 4)).toEqual([101, 102, 103, 200]);
 });
 
 test("a waiting read ends as soon as its token is revoked", async () => {
