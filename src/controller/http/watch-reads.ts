@@ -27,9 +27,9 @@ import { NO_ROOM, WaitingRoom } from "./waiting-room.ts";
 const WATCH = "Watch";
 /**
  * Each broker hears of every other one, so a fleet that starts would wake n brokers n times. A read with only such news therefore
- * lasts this long for each broker of the fleet, which limits these wakes to 250 per second.
+ * lasts this long for each broker of the fleet, which limits these wakes to 50 per second.
  */
-const LINGER_MS_PER_BROKER = 4;
+const LINGER_MS_PER_BROKER = 20;
 
 type Request = WatchRead & {
   readonly sender: RequestIdentity | null;

@@ -13,7 +13,7 @@ import { waitMs } from "../../harness/wait.ts";
 
 const FIRST_BROKER_ID = 101;
 /** The registrations at the same time. */
-const STARTING = 50;
+const STARTING = 200;
 const TOPIC_INTERVAL_MS = 1500;
 /** Longer than the fields before the events. */
 const HEAD_BYTES = 2048;

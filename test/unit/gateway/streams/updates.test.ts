@@ -110,7 +110,7 @@ test("a read is woken neither by NoOpRecords nor by the changes that its filter 
 });
 
 test("in a large fleet a broker learns of others a little later, and of its partitions at once", async () => {
-  await gateway.join(...indexes(50).map((index) => 200 + index));
+  await gateway.join(...indexes(15).map((index) => 200 + index));
   const { position } = await read();
   const replies = [101, 102].map((brokerId) => startRead(position, { brokerId }));
   await gateway.join(103);
