@@ -177,9 +177,8 @@ export class BrokerSession {
     this.#lastError = undefined;
     const onError = (error: unknown) => this.#onError(error);
     this.cache.onError((error) => onError(isLostHistory(error) ? aheadError(error) : error));
+    // Only now, because metadata from before the registration can still name the previous process as a leader.
     await this.cache.start();
-    // Older metadata can still name the previous process as a leader.
-    await this.cache.waitFor(epoch);
     const replicas = new Replicas(brokerId, directories[0] ?? "", this.#options);
     this.#replicas = replicas;
     replicas.start(this.cache.partitions(), stored);

@@ -62,12 +62,15 @@ function withWatch(parts: WriteParts, write: Write, reply: Send<WrittenReply>): 
   return (written) => {
     if (written.kind !== "written") return reply(written);
     const { errorCode, isFenced } = written.body as ResponseOf<"brokerHeartbeat">;
-    if (errorCode !== ErrorCode.NONE) return reply(written);
-    const isPending = wantShutDown || isFenced !== Boolean(wantFence);
+    // If a restore has lost the registration, only the read reports the broker as ahead.
+    const isStale = errorCode === ErrorCode.STALE_BROKER_EPOCH;
+    if (errorCode !== ErrorCode.NONE && !isStale) return reply(written);
+    const isPending = isStale || wantShutDown || isFenced !== Boolean(wantFence);
     const maxWaitMs = isPending ? Math.min(watch.maxWaitMs, PENDING_WAIT_MS) : watch.maxWaitMs;
     const filter = { brokerId, topics: null };
     const read = { ...watch, maxWaitMs, sender, filter, isOfHeartbeat: true } as const;
     parts.reads.watches.read(read, parts.scheduler.nowMs, (watched) => {
+      if (isStale) return reply(written);
       if (watched.kind !== "watched") return reply(watched);
       const { kind: _, ...part } = watched;
       reply({ ...written, ...part });

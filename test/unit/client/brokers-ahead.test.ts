@@ -13,6 +13,11 @@ async function watchAhead({ client }: Pick<RestartCluster, "client">): Promise<v
   await expect(client.log.watch(LOST).next()).rejects.toMatchObject({ errorCode: 41001 });
 }
 
+async function heartbeatAhead({ client }: RestartCluster): Promise<void> {
+  const lost = { broker_epoch: 9000, current_metadata_offset: 9999, updates: { position: "9999" } };
+  await expect(client.brokers.heartbeat(12, lost)).rejects.toThrow();
+}
+
 function fetchAhead({ gateway: { cluster } }: RestartCluster): void {
   const { epoch } = cluster.status(cluster.leader());
   const position = { currentLeaderEpoch: epoch, lastFetchedEpoch: epoch, fetchOffset: 9999n };
@@ -24,6 +29,7 @@ function fetchAhead({ gateway: { cluster } }: RestartCluster): void {
 
 test.each([
   ["on HTTP", watchAhead],
+  ["with a lost registration", heartbeatAhead],
   ["of Kafka", fetchAhead],
 ])(
   "no broker can stop beside a broker %s that is ahead, even with enough other replicas",

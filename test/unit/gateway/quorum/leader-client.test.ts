@@ -122,7 +122,7 @@ const WATCH: ApiRequest = {
 };
 
 test("a long poll does not search for a leader for longer than other calls", async () => {
-  const nobody = leaderOf({ 1: async () => ({ kind: "not-controller", leaderId: -1, epoch: 1 }) });
+  const nobody = leaderOf({ 1: follows(-1) });
   expect(await nobody.call(WATCH)).toEqual({ kind: "no-leader" });
   expect(timers.nowMs()).toBe(5000);
 });
