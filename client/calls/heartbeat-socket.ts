@@ -60,7 +60,7 @@ export class HeartbeatSocket {
     if (socket === null || timer === null) return null;
     timer.restart((request.updates?.wait_ms ?? 0) + RESPONSE_MS);
     try {
-      // A late use of a replaced secret would revoke its successor.
+      // The socket keeps the token of its handshake, and must not use a replaced one.
       if ((await this.#transport.token(timer.signal)) !== socket.token) return this.#close();
       const state = await abortable(socket.request(request), timer.signal);
       timer.stop();
