@@ -56,11 +56,10 @@ test("a controller with an empty cleaned log restarts without a rebuild", () => 
 
 test("the state stays readable where the log is cleaned", () => {
   const { cluster, first } = withTwoSnapshots(NO_RETENTION);
-  const before = cluster.image(cluster.active, first.endOffset - 1);
+  // The active controller would cache the page.
+  const before = cluster.image(cluster.follower, first.endOffset - 1);
   cluster.run(300);
-  // The active controller has cached its pages.
-  const follower = cluster.ids.find((id) => id !== cluster.active)!;
-  expect(cluster.image(follower, first.endOffset - 1)).toEqual({ ...before, kind: "result" });
+  expect(cluster.image(cluster.active, first.endOffset - 1)).toEqual({ ...before, kind: "result" });
 });
 
 test("a read before the history is refused with the oldest offset", () => {
