@@ -3,7 +3,7 @@
  * The client therefore asks the gateways for their readiness, which changes nothing, before it sends a request to one of them.
  */
 
-import { AbortTimer } from "./abort-timer.ts";
+import { AbortTimer, abortable } from "./abort-timer.ts";
 import { type QuorateError, unreachable } from "./quorate-error.ts";
 
 /** The part of the fetch API that the client uses. */
@@ -127,7 +127,7 @@ async function probe(url: string, fetch: Fetch, signal: AbortSignal): Promise<Pr
   try {
     signal.throwIfAborted();
     const response = await fetch(`${url}/readyz`, { method: "GET", signal });
-    await response.arrayBuffer();
+    await abortable(response.arrayBuffer(), signal);
     // A proxy without its gateway also responds, but sends no request id.
     return { url, isReady: response.ok, isGateway: response.headers.has("X-Request-Id") };
   } catch (thrown) {

@@ -1,6 +1,6 @@
 /** Reads a response body as a stream. */
 
-import { type AbortTimer, abortable } from "./abort-timer.ts";
+import { AbortTimer, abortable } from "./abort-timer.ts";
 import type { OpenResponse } from "./transport.ts";
 
 /** Yields the chunks of a body. Throws when the connection fails, and when no bytes arrive for `silenceMs`. */
@@ -23,16 +23,18 @@ export async function* chunksOf(
   } finally {
     timer.end();
     // Fails when the abort of the request has already closed the body.
-    await reader.cancel().catch(() => undefined);
+    void reader.cancel().catch(() => undefined);
   }
 }
 
 /** Reads a whole body, for as long as bytes arrive at least every `silenceMs`. */
 export async function slowText(
   response: Response,
-  timer: AbortTimer,
+  attempt: AbortTimer,
   silenceMs: number,
 ): Promise<string> {
+  attempt.stop();
+  const timer = new AbortTimer(attempt.signal);
   const decoder = new TextDecoder();
   let text = "";
   for await (const chunk of chunksOf({ response, timer, isSuperseded: null }, silenceMs))

@@ -96,7 +96,8 @@ export class Transport {
     const request = this.#request(endpoint, input);
     return this.#withRetries(request, options, async ({ response, timer }) => {
       try {
-        return apiResponseOf(response, await take(response, timer));
+        // In Node, reading a body may never end after an abort (nodejs/undici#4089).
+        return apiResponseOf(response, await abortable(take(response, timer), timer.signal));
       } finally {
         timer.end();
       }
@@ -183,10 +184,10 @@ export class Transport {
       const headers = new Headers(init.headers);
       if (token !== null) headers.set("Authorization", `Bearer ${token}`);
       const sent = { ...init, headers, signal: timer.signal };
-      const response = await this.#options.fetch(base + target, sent);
+      const response = await abortable(this.#options.fetch(base + target, sent), timer.signal);
       const isSuperseded = this.#addresses.all.length > 1 ? () => this.#isSuperseded(base) : null;
       if (response.ok) return { value: await use({ response, timer, isSuperseded }) };
-      const error = await errorOf(response, isChange);
+      const error = await abortable(errorOf(response, isChange), timer.signal);
       timer.end();
       if (response.status >= 500) this.#addresses.markFailed(base);
       return { error, canRetry: mayRetry(endpoint, error) };

@@ -1,7 +1,7 @@
 /** The client's retries, timeouts and errors. Time is virtual. */
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { QuorateError } from "../../../client/http/quorate-error.ts";
-import { FakeGateway, failure, json, lost, nothing, silent } from "./fake-gateway.ts";
+import { FakeGateway, failure, json, lost, nothing, silent, stream } from "./fake-gateway.ts";
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
@@ -38,6 +38,7 @@ test.each([
   ["the gateway finds no leader", failure(503, 50003)],
   ["the principal exceeds its request rate", failure(429, 42902)],
   ["a proxy responds with 502", failure(502, 502)],
+  ["a body stalls, and ignores the abort", stream(["{"], { after: "silence" })],
 ])("the client retries a change with the same idempotency key when %s", async (_, problem) => {
   const gateway = new FakeGateway().give(problem, problem, json(TOPIC, { status: 201 }));
   const { value } = await settled(gateway.client().topics.create(TOPIC));
