@@ -146,8 +146,7 @@ export class LogArea extends LogEndpoints {
    */
   async *watch(options: WatchOptions = {}): AsyncGenerator<MetadataUpdate, void, undefined> {
     const { after, signal } = options;
-    const read: ReadUpdates = async (request) =>
-      (await this.updates({ ...options, ...request })).value;
+    const read: ReadUpdates = (request) => this.updates({ ...options, ...request });
     const watch = new Watch(read, after?.toString());
     while (!signal?.aborted) yield* await watch.next(signal);
   }

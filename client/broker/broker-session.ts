@@ -7,7 +7,7 @@ import { type CacheChange, MetadataCache } from "../cache/metadata-cache.ts";
 import type { RegisterBrokerRequest, SendHeartbeatRequest } from "../generated/types.ts";
 import { MAX_TIMER_MS } from "../http/abort-timer.ts";
 import { sleep } from "../http/backoff.ts";
-import { isLostHistory } from "../http/quorate-error.ts";
+import { isLostHistory, requireField } from "../http/quorate-error.ts";
 import { Heartbeats } from "./heartbeats.ts";
 import { type Replica, type ReplicaId, type ReplicaListener, Replicas } from "./replicas.ts";
 import { POLL_MS, RequestLoop } from "./request-loop.ts";
@@ -44,7 +44,7 @@ const IDLE_MS = 60_000;
 const SHUT_DOWN = new Error("The broker session is shut down.");
 
 export class BrokerSession {
-  /** All brokers, and the topics and partitions of this one. */
+  /** All brokers, and the topics and partitions of this one. The offset of any other change arrives with the next heartbeat. */
   readonly cache: MetadataCache;
   readonly #client: Client;
   readonly #options: BrokerSessionOptions;
@@ -255,7 +255,9 @@ export class BrokerSession {
     const proposals = firstOf(replicas.unanswered);
     if (proposals.length > 0) {
       const request = { broker_epoch, partitions: proposals };
-      const { data } = (await brokers.changeIsrs(brokerId, request, options)).value;
+      const { value } = await brokers.changeIsrs(brokerId, request, options);
+      requireField(value, "data", "object");
+      const { data } = value;
       for (const [i, result] of data.entries()) replicas.onResult(proposals[i] as never, result);
       if (data.some(({ error }) => error !== null)) await sleep(POLL_MS, options.signal);
     }
@@ -269,7 +271,9 @@ export class BrokerSession {
         partition_id,
         directory_id,
       }));
-      await brokers.assignDirectories(brokerId, { broker_epoch, partitions }, options);
+      const request = { broker_epoch, partitions };
+      const { value } = await brokers.assignDirectories(brokerId, request, options);
+      requireField(value, "data", "object");
       for (const [key, place] of unassigned)
         if (replicas.unassigned.get(key) === place) replicas.unassigned.delete(key);
     }

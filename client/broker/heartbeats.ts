@@ -9,6 +9,7 @@ import type { HeartbeatSocket, HeartbeatState } from "../calls/heartbeat-socket.
 import { RESPONSE_MS, type ReadUpdates } from "../calls/watch.ts";
 import type { MetadataUpdates, SendHeartbeatRequest } from "../generated/types.ts";
 import { sleep } from "../http/backoff.ts";
+import { requireField } from "../http/quorate-error.ts";
 import { POLL_MS, RequestLoop } from "./request-loop.ts";
 
 interface HeartbeatOptions {
@@ -31,6 +32,8 @@ export class Heartbeats {
   #isStarted = false;
   /** Whether a heartbeat with a read is on its way. */
   #isWaiting = false;
+  /** The heartbeats on their way that do not ask for a shutdown. */
+  readonly #ordinary = new Set<SendHeartbeatRequest>();
   #answeredMs = Number.NEGATIVE_INFINITY;
 
   constructor(client: Client, options: HeartbeatOptions) {
@@ -55,7 +58,7 @@ export class Heartbeats {
     const { brokerId, intervalMs } = this.#options;
     if (!this.#isStarted || read.waitMs === 0) {
       const waitMs = Math.min(read.waitMs, POLL_MS);
-      return (await this.#client.log.updates({ ...read, brokerId, waitMs })).value;
+      return this.#client.log.updates({ ...read, brokerId, waitMs });
     }
     const updates = {
       position: read.position ?? null,
@@ -63,9 +66,8 @@ export class Heartbeats {
     };
     this.#isWaiting = true;
     try {
-      const state = await this.#sendWith(updates, read.signal);
-      this.#onResponse(state);
-      return state.updates as MetadataUpdates;
+      const state = await this.#send((request) => this.#sendWith(request, updates));
+      return { value: state.updates as MetadataUpdates };
     } finally {
       this.#isWaiting = false;
     }
@@ -86,37 +88,49 @@ export class Heartbeats {
 
   /** Sends a heartbeat with a read: over the socket if that works, and otherwise as a request. */
   async #sendWith(
+    request: SendHeartbeatRequest,
     updates: { readonly position: string | null; readonly wait_ms: number },
-    signal: AbortSignal | undefined,
   ): Promise<HeartbeatState> {
-    const { brokerId, request } = this.#options;
+    const { brokerId, signal } = this.#options;
     const startMs = performance.now();
-    const state = await this.socket.send({ ...request(), updates });
+    const state = await this.socket.send({ ...request, updates });
     if (state !== null) return state;
     // A second whole wait would let the copy become stale.
     const wait_ms = Math.max(updates.wait_ms - Math.floor(performance.now() - startMs), 0);
     const timeoutMs = wait_ms + RESPONSE_MS;
     const options = { signal, maxTries: 1, timeoutMs, tryTimeoutMs: timeoutMs };
-    const body = { ...request(), updates: { ...updates, wait_ms } };
+    const body = { ...request, updates: { ...updates, wait_ms } };
     return (await this.#client.brokers.heartbeat(brokerId, body, options)).value;
   }
 
   /** Sends a heartbeat if one is due. Returns the ms until the next check. */
   async #sendPlain(): Promise<number> {
     const { brokerId, intervalMs, signal } = this.#options;
-    const request = this.#options.request();
+    const isStopping = this.#options.request().want_shut_down;
     // A heartbeat with a read is answered only after a whole interval.
     const leftMs = this.#answeredMs + (this.#isWaiting ? 1.5 : 1) * intervalMs - performance.now();
-    if (leftMs > 0 && !request.want_shut_down) return leftMs;
+    if (leftMs > 0 && !isStopping) return leftMs;
     // A lost request must leave time for another one within the session.
     const options = { signal, timeoutMs: Math.max(intervalMs, RESPONSE_MS) };
-    this.#onResponse((await this.#client.brokers.heartbeat(brokerId, request, options)).value);
-    return request.want_shut_down ? POLL_MS : intervalMs;
+    const { brokers } = this.#client;
+    await this.#send(
+      async (request) => (await brokers.heartbeat(brokerId, request, options)).value,
+    );
+    return isStopping ? POLL_MS : intervalMs;
   }
 
-  #onResponse(state: HeartbeatState): void {
+  async #send(
+    send: (request: SendHeartbeatRequest) => Promise<HeartbeatState>,
+  ): Promise<HeartbeatState> {
+    const request = this.#options.request();
+    // A gateway may still repeat an earlier heartbeat, which would unfence the broker after its shutdown.
+    const canBeOvertaken = request.want_shut_down && this.#ordinary.size > 0;
+    if (!request.want_shut_down) this.#ordinary.add(request);
+    const state = await send(request).finally(() => this.#ordinary.delete(request));
+    requireField(state, "is_fenced", "boolean");
     this.#answeredMs = performance.now();
     if (!state.is_fenced && state.waiting_for === null) void this.socket.open();
-    for (const listener of this.#listeners) listener(state);
+    if (!canBeOvertaken) for (const listener of this.#listeners) listener(state);
+    return state;
   }
 }

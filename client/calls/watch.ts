@@ -1,8 +1,9 @@
 /** Follows the metadata with finite reads, and joins their events to complete updates. */
 
 import type { MetadataUpdates, WatchEvent } from "../generated/types.ts";
+import type { ApiResponse } from "../http/api-response.ts";
 import { backoffMs, sleep } from "../http/backoff.ts";
-import { isLostHistory, isTemporary } from "../http/quorate-error.ts";
+import { isLostHistory, isTemporary, requireField } from "../http/quorate-error.ts";
 
 type ItemEvent = Exclude<WatchEvent, { readonly type: "IMAGE" | "COMMIT" }>;
 
@@ -23,7 +24,7 @@ export type ReadUpdates = (request: {
   readonly position: string | undefined;
   readonly waitMs: number;
   readonly signal: AbortSignal | undefined;
-}) => Promise<MetadataUpdates>;
+}) => Promise<Pick<ApiResponse<MetadataUpdates>, "value" | "stalenessMs">>;
 
 /** The age from which a copy counts as stale: a little less than the default of broker.session.timeout.ms. */
 export const STALE_MS = 8500;
@@ -60,20 +61,23 @@ export class Watch {
     // In whole seconds, because only equal reads share their call to the controller.
     const seconds = Math.floor((this.currentAtMs + STALE_MS - RESPONSE_MS - sentMs) / 1000);
     const waitMs = this.#mayWait ? 1000 * Math.max(seconds, 1) : 0;
-    let part: MetadataUpdates;
+    let response: Awaited<ReturnType<ReadUpdates>>;
     try {
-      part = await this.#read({ position, waitMs, signal });
+      response = await this.#read({ position, waitMs, signal });
+      requireField(response.value, "has_more", "boolean");
     } catch (error) {
       this.#mayWait = false;
       if (!signal?.aborted) await this.#onFailure(error, waitMs, signal);
       return [];
     }
+    const { value: part, stalenessMs = 0 } = response;
     this.#position = part.position;
     this.#mayWait = !part.has_more;
     if (waitMs > 0) this.#failures = 0;
     // The response may have been held up on its way, so its arrival proves nothing.
     const waitedMs = part.events.every(({ type }) => type === "COMMIT") ? waitMs : 0;
-    if (!part.has_more) this.currentAtMs = Math.min(sentMs + waitedMs, performance.now());
+    const confirmedMs = Math.min(sentMs + waitedMs, performance.now() - stalenessMs);
+    if (!part.has_more) this.currentAtMs = Math.max(this.currentAtMs, confirmedMs);
     else if (part.position === position) await this.#backOff(0, signal);
     return this.#updatesOf(part.events);
   }

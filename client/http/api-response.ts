@@ -12,10 +12,13 @@ export interface ApiResponse<T> {
   readonly requestId: string | null;
   /** True when an earlier request with the same idempotency key has made the change, or has created the same cluster. */
   readonly replayed: boolean;
+  /** Only from `quorate follow`: its copy has every change that is older than this. */
+  readonly stalenessMs?: number;
 }
 
 /** Combines a parsed body with the headers of its response. */
 export function apiResponseOf<T>({ headers }: Response, value: T): ApiResponse<T> {
+  const stalenessMs = integerHeader(headers, "Quorate-Staleness-Ms");
   return {
     value,
     offset: integerHeader(headers, "Quorate-Offset"),
@@ -23,6 +26,7 @@ export function apiResponseOf<T>({ headers }: Response, value: T): ApiResponse<T
     etag: headers.get("ETag"),
     requestId: headers.get("X-Request-Id"),
     replayed: headers.get("Idempotency-Replayed") === "true",
+    ...(stalenessMs !== null && { stalenessMs }),
   };
 }
 

@@ -56,7 +56,9 @@ export const MEMORY = {
   /** The large HTTP request bodies in a gateway. Further ones wait for their turn, and replace those of slow clients. */
   httpRequestBytes: 4 * 1024 * 1024,
   /** The large HTTP responses that clients have not read yet, or that are being computed. One token can have a quarter, and its brokers another one. Further large reads wait for their turn before they begin. */
-  httpResponseBytes: 12 * 1024 * 1024,
+  httpResponseBytes: 10 * 1024 * 1024,
+  /** A reserve for the metadata of brokers while other responses use that share. Further brokers wait for their turn. */
+  httpBrokerBytes: 2 * 1024 * 1024,
   /** The response bodies and feed events that a gateway caches. A full cache is cleared. */
   httpCacheBytes: 4 * 1024 * 1024,
 } as const;

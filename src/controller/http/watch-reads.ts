@@ -30,6 +30,8 @@ const WATCH = "Watch";
  * lasts this long for each broker of the fleet, which limits these wakes to 50 per second.
  */
 const LINGER_MS_PER_BROKER = 20;
+/** The work of checking the two permissions on a watched topic. */
+const UNITS_PER_TOPIC = 3;
 
 type Request = WatchRead & {
   readonly sender: RequestIdentity | null;
@@ -68,11 +70,11 @@ export class WatchReads {
   readonly #shared: SharedReading;
   readonly #sources: WatchSources;
   readonly #roomOfBrokers = new WaitingRoom(WORK.waitingBrokerReads);
-  readonly #waiting = new Set<WaitingRead>();
+  /** Without those that are queued for their next step. */
+  readonly #waiting: WaitingRead[] = [];
   /** The lowest position and the earliest deadline of the waiting reads. */
   #lowestEndOffset = Number.POSITIVE_INFINITY;
   #earliestDueMs = Number.POSITIVE_INFINITY;
-  #isScanning = false;
 
   constructor(parts: WatchParts, shared: SharedReading) {
     this.#parts = parts;
@@ -101,17 +103,21 @@ export class WatchReads {
 
   /** To be called after each event. */
   settle(nowMs: number): void {
-    if (this.#waiting.size === 0) return;
-    if (!this.#shared.log.isServing) {
-      for (const read of this.#waiting) this.#end(read, notControllerReply(this.#parts.replica));
-    } else if (this.nextDeadlineMs() <= nowMs) {
-      this.#isScanning = true;
-      this.#parts.scheduler.schedule({ lane: "read", run: () => this.#scan() });
+    const { metadata, scheduler, replica } = this.#parts;
+    const { isServing } = this.#shared.log;
+    if (isServing && this.nextDeadlineMs() > nowMs) return;
+    this.#lowestEndOffset = Number.POSITIVE_INFINITY;
+    this.#earliestDueMs = Number.POSITIVE_INFINITY;
+    for (const read of this.#waiting.splice(0)) {
+      const isCurrent = read.part.position.endOffset >= metadata.committedEndOffset;
+      if (!isServing) this.#end(read, notControllerReply(replica));
+      else if (isCurrent && this.#dueMs(read, read.part) > nowMs) this.#keep(read);
+      else scheduler.enqueue({ lane: "read", owner: queueOf(read), run: () => this.#step(read) });
     }
+    if (isServing) scheduler.work();
   }
 
   nextDeadlineMs(): number {
-    if (this.#isScanning || this.#waiting.size === 0) return Number.POSITIVE_INFINITY;
     const hasCommits = this.#lowestEndOffset < this.#parts.metadata.committedEndOffset;
     return hasCommits ? 0 : this.#earliestDueMs;
   }
@@ -122,12 +128,10 @@ export class WatchReads {
 
   #schedule(read: Read, position: WatchPosition | null): void {
     const { scheduler, metrics } = this.#parts;
-    const { caller, isOfBroker, request, reply } = read;
-    // Brokers and their heartbeats do not wait behind the images of others with the same principal.
-    const role = request.isOfHeartbeat ? " heartbeat" : " broker";
+    const { caller, request, reply } = read;
     scheduler.schedule({
       lane: "read",
-      owner: ownerOf(caller) + (isOfBroker ? role : ""),
+      owner: queueOf(read),
       onOverload: request.isOfHeartbeat ? undefined : timingOut(metrics, caller, reply),
       run: () => this.#start(read, position),
     });
@@ -167,37 +171,29 @@ export class WatchReads {
     return isLost ? new ApiRefusal(refusal) : null;
   }
 
-  /** Advances all waiting reads by the same few pages, and answers those that are due. */
-  *#scan(): Steps<void> {
+  /** Advances a waiting read by a few pages, and answers it if it is due. */
+  *#step(read: WaitingRead): Steps<void> {
+    const { part, request } = read;
+    const { log } = this.#shared;
+    if (!log.isServing) return this.#end(read, notControllerReply(this.#parts.replica));
     const committed = this.#committed();
-    this.#lowestEndOffset = Number.POSITIVE_INFINITY;
-    this.#earliestDueMs = Number.POSITIVE_INFINITY;
-    for (const read of this.#waiting) {
-      const { part, request } = read;
-      const hasCommits = part.isBehind(committed.past);
-      // Under `quorate follow`, the position may have been beyond the log until now.
-      const lost = hasCommits ? this.#shared.log.positionRefusal(part.position) : null;
-      if (hasCommits && lost === null) yield* part.advance(committed);
-      // The leadership may have ended between the steps.
-      if (!this.#waiting.has(read)) continue;
-      const caller = hasCommits && part.hasPassedRights ? this.#authorize(request) : null;
-      if (caller instanceof ApiRefusal) this.#end(read, caller.reply);
-      else if (lost !== null || this.#dueMs(read, part) <= committed.nowMs)
-        this.#end(read, this.#replyOf(read, part, committed));
-      else this.#keep(read);
-      if (this.#parts.budget.isSpent) yield;
-    }
-    this.#isScanning = false;
+    // Under `quorate follow`, the position may have been beyond the log until now. The next read then gets the refusal.
+    const isLost = log.positionRefusal(part.position) !== null;
+    if (!isLost) yield* part.advance(committed);
+    if (isLost || this.#dueMs(read, part) <= committed.nowMs)
+      return this.#end(read, this.#replyOf(read, part, committed));
+    const caller = part.hasPassedRights ? this.#authorize(request) : null;
+    if (caller instanceof ApiRefusal) this.#end(read, caller.reply);
+    else this.#keep(read);
   }
 
   #keep(read: WaitingRead): void {
-    this.#waiting.add(read);
+    this.#waiting.push(read);
     this.#lowestEndOffset = Math.min(this.#lowestEndOffset, read.part.position.endOffset);
     this.#earliestDueMs = Math.min(this.#earliestDueMs, this.#dueMs(read, read.part));
   }
 
   #end(read: WaitingRead, reply: WatchReply | ApiFailure): void {
-    this.#waiting.delete(read);
     read.leave();
     read.reply(reply);
   }
@@ -225,11 +221,18 @@ export class WatchReads {
     { sender, filter }: Request,
     check: "admit" | "authenticate" = "authenticate",
   ): Caller | ApiRefusal {
-    const { authentication, scheduler, replica } = this.#parts;
+    const { authentication, scheduler, replica, budget } = this.#parts;
     // A former leader refuses every token.
     if (!this.#shared.log.isServing) return new ApiRefusal(notControllerReply(replica));
     const caller = authentication[check](sender, { request: WATCH, nowMs: scheduler.nowMs });
     if (caller instanceof ApiRefusal) return caller;
+    budget.spend(UNITS_PER_TOPIC * (filter.topics?.length ?? 0));
     return permissionDenial(watchAction(filter.topics, caller), caller) ?? caller;
   }
+}
+
+/** Brokers and their heartbeats do not wait behind the images of others with the same principal. */
+function queueOf({ caller, isOfBroker, request }: Read): string {
+  const role = request.isOfHeartbeat ? " heartbeat" : " broker";
+  return ownerOf(caller) + (isOfBroker ? role : "");
 }

@@ -33,7 +33,11 @@ function sessionWith(faults: Faults = {}) {
       events: [{ type: "COMMIT", offset: 5, position: "5" }],
     };
     if (kind === "registration") return Response.json({ broker_epoch: 5, log_dirs: [] });
-    return Response.json(kind === "read" ? updates : { is_fenced: false, updates });
+    return Response.json(
+      kind === "read"
+        ? updates
+        : { is_fenced: false, should_shut_down: body.want_shut_down, updates },
+    );
   };
   const session = new BrokerSession(
     new QuorateClient({ url: "http://gateway.test", clusterId: "c", fetch }),
@@ -70,15 +74,31 @@ test("a session whose reads stall sends plain heartbeats, and reports its stale 
   expect(cluster.errors).toMatchObject([{ reason: "stale" }]);
 });
 
-test.each([401, 403])("a running session reports the status %i, and continues", async (status) => {
-  const { cluster, session } = await running();
-  const refusal = failure(status, status);
-  cluster.faults = { read: refusal, heartbeat: refusal, "heartbeat with read": refusal };
-  await vi.advanceTimersByTimeAsync(70_000);
-  expect([cluster.errors[0], session.cache.isStale]).toMatchObject([{ status }, true]);
-  cluster.faults = {};
-  await vi.advanceTimersByTimeAsync(5000);
-  expect([cluster.requests.at(-1), session.cache.isStale]).toEqual(["heartbeat with read", false]);
+test.each([200, 401, 403])(
+  "a running session reports a proxy's empty response with the status %i, and continues",
+  async (status) => {
+    const { cluster, session } = await running();
+    const refusal = () => new Response("", { status });
+    cluster.faults = { read: refusal, heartbeat: refusal, "heartbeat with read": refusal };
+    await vi.advanceTimersByTimeAsync(70_000);
+    expect([cluster.errors[0], session.cache.isStale]).toMatchObject([{ status }, true]);
+    cluster.faults = {};
+    await vi.advanceTimersByTimeAsync(5000);
+    expect([cluster.requests.at(-1), session.cache.isStale]).toEqual([
+      "heartbeat with read",
+      false,
+    ]);
+  },
+);
+
+test("a shutdown is complete only when no earlier heartbeat can unfence the broker again", async () => {
+  const { session } = await running();
+  const flush = vi.fn();
+  void session.shutDown(flush);
+  await vi.advanceTimersByTimeAsync(900);
+  expect(flush).not.toHaveBeenCalled();
+  await vi.advanceTimersByTimeAsync(900);
+  expect(flush).toHaveBeenCalledOnce();
 });
 
 test.each<[string, Faults, object]>([

@@ -1,6 +1,7 @@
 /** `MetadataCache` with prepared responses: what it reports, when it reconnects, and how it ends. Time is virtual. */
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { sleep } from "../../../client/http/backoff.ts";
 import {
   type CacheChange,
   MetadataCache,
@@ -145,6 +146,19 @@ test("a cache without responses says that it is stale, until the next one", asyn
   await vi.advanceTimersByTimeAsync(10_000);
   expect([cache.isStale, errors.length]).toEqual([false, 1]);
   await cache.close();
+});
+
+test("a cache is as stale as the follower that answers it", async () => {
+  const headers = { "Quorate-Staleness-Ms": "60000" };
+  const old = async () => {
+    await sleep(1000);
+    return json({ events: [], has_more: false, position: "5-7" }, { headers })();
+  };
+  const { cache, errors } = cacheOf(new FakeGateway().give(part(IMAGE, 5), old));
+  await cache.start();
+  await vi.advanceTimersByTimeAsync(9000);
+  expect([cache.isStale, errors]).toMatchObject([true, [{ reason: "stale" }]]);
+  await Promise.all([cache.close(), vi.advanceTimersByTimeAsync(1000)]);
 });
 
 test.each([401, 403])("a cache reports the status %i, and tries again", async (status) => {

@@ -7,15 +7,19 @@ import { BoundedCache } from "../../../src/base/bounded-cache.ts";
 import type { Credentials } from "../../../src/controller/api/request-identity.ts";
 
 export class AcceptedTokens {
-  /** Each of a thousand brokers can have a token of its own. */
-  readonly #keys = new BoundedCache<string, true>(4000);
+  /** Whether a token is known to be that of a broker. Each of a thousand brokers can have its own. */
+  readonly #keys = new BoundedCache<string, boolean>(4000);
 
   has(credentials: Credentials): boolean {
+    return this.#keys.get(keyOf(credentials)) !== undefined;
+  }
+
+  isOfBroker(credentials: Credentials): boolean {
     return this.#keys.get(keyOf(credentials)) === true;
   }
 
-  add(credentials: Credentials): void {
-    this.#keys.set(keyOf(credentials), true);
+  add(credentials: Credentials, isOfBroker = this.isOfBroker(credentials)): void {
+    this.#keys.set(keyOf(credentials), isOfBroker);
   }
 
   delete(credentials: Credentials): void {

@@ -11,11 +11,13 @@ const QUARTER_BYTES = MEMORY.httpResponseBytes / 4;
 
 export class ResponseMemory {
   readonly admitted: Semaphore;
+  readonly brokers: Semaphore;
   /** For parts that can neither wait nor be computed again, such as the response to a change. They displace only each other. */
   readonly overflow: Semaphore;
 
   constructor(timers: Timers) {
     this.admitted = new Semaphore(3 * QUARTER_BYTES, LEASE_MS, timers, QUARTER_BYTES);
+    this.brokers = new Semaphore(MEMORY.httpBrokerBytes, LEASE_MS, timers);
     this.overflow = new Semaphore(QUARTER_BYTES, LEASE_MS, timers);
   }
 }
@@ -52,9 +54,15 @@ export class Reservation {
   }
 
   /** Waits for the memory of the next part. False after `maxWaitMs`. */
-  async awaitTurn(owner: string, sizeBytes: number, maxWaitMs?: number): Promise<boolean> {
+  async awaitTurn(
+    owner: string,
+    sizeBytes: number,
+    maxWaitMs?: number,
+    share: "admitted" | "brokers" = "admitted",
+  ): Promise<boolean> {
     this.release();
-    return this.#keep(await this.#memory.admitted.acquire(owner, sizeBytes, maxWaitMs));
+    const semaphore = this.#memory[share];
+    return this.#keep(await semaphore.acquire(owner, sizeBytes, maxWaitMs), semaphore);
   }
 
   noteProgress(): void {
@@ -68,9 +76,8 @@ export class Reservation {
     this.#held = null;
   }
 
-  #keep(permit: Permit | null): boolean {
+  #keep(permit: Permit | null, semaphore = this.#memory.admitted): boolean {
     if (permit === null) return false;
-    const semaphore = this.#memory.admitted;
     this.#held = { semaphore, permit };
     this.#stalledMs = 0;
     const isStalled = () => this.#stalledMs + LEASE_MS > CONNECTIONS.httpStallMs;

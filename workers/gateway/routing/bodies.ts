@@ -1,11 +1,14 @@
 /** The bodies of requests and responses, within the gateway's shares of memory. */
 
+import { onCluster } from "../../../src/controller/authorization/authorization.ts";
 import { WORK } from "../../../src/limits/limits.ts";
+import { AclOperation } from "../../../src/protocol/acl-vocabulary.ts";
 import { wait } from "../../bindings/timers.ts";
 import { acceptedTokensOf } from "../auth/accepted-tokens.ts";
 import { HttpError } from "../http/kafka-error.ts";
 import type { Reservation } from "../http/response-memory.ts";
 import { type NextPart, PIECE_BYTES } from "../http/transfers.ts";
+import type { QuorumClient } from "../quorum/quorum-client.ts";
 import type { GatewayContext } from "./gateway-context.ts";
 
 /** Up to this size a body is not counted. A stream costs more time, and the platform would queue so few pieces anyway. */
@@ -17,7 +20,7 @@ const UNVERIFIED = "";
 const MAX_TRIES = 10;
 
 export interface Admission {
-  /** Brokers have a turn and a share of memory apart from other clients with their token. */
+  /** The read of one broker's metadata can use a reserve, if its client has the permission of brokers. */
   readonly isOfBroker?: boolean;
   /** The memory that is reserved until the size of the result is known. */
   readonly sizeBytes?: number;
@@ -65,12 +68,14 @@ export async function admitted<T>(
   const isUnverified = credentials && !hasBegun && !acceptedTokens.has(credentials);
   const reservation = reservationOf(context);
   try {
-    if (!isUnverified || !reservation.tryHold(sizeBytes, UNVERIFIED)) {
+    reservation.release();
+    if (!reservation.tryHold(sizeBytes, isUnverified ? UNVERIFIED : ownerOf(context))) {
       // Invalid tokens never wait here, where each one would have a turn of its own.
       if (isUnverified) await quorumClient.authenticate(null);
-      const owner = ownerOf(context) + (isOfBroker ? " broker" : "");
+      const share =
+        isOfBroker && (await hasBrokerPermission(quorumClient)) ? "brokers" : "admitted";
       const maxWaitMs = hasBegun ? WORK.gatewayPartWaitMs : WORK.gatewayWaitMs;
-      if (!(await reservation.awaitTurn(owner, sizeBytes, maxWaitMs)))
+      if (!(await reservation.awaitTurn(ownerOf(context), sizeBytes, maxWaitMs, share)))
         context.get("transfers").refuse("unsent-bytes");
     }
     const result = await work();
@@ -82,6 +87,21 @@ export async function admitted<T>(
       acceptedTokens.delete(credentials);
     throw error;
   }
+}
+
+async function hasBrokerPermission(quorumClient: QuorumClient): Promise<boolean> {
+  const credentials = quorumClient.request.identity?.credentials;
+  if (!credentials) return !quorumClient.access.isRequired;
+  const acceptedTokens = acceptedTokensOf(quorumClient.directory);
+  if (acceptedTokens.isOfBroker(credentials)) return true;
+  try {
+    await quorumClient.authenticate(onCluster(AclOperation.CLUSTER_ACTION));
+  } catch (error) {
+    if (error instanceof HttpError && error.status === 403) return false;
+    throw error;
+  }
+  acceptedTokens.add(credentials, true);
+  return true;
 }
 
 /**

@@ -3,13 +3,14 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { newLimitCounts } from "../../../../src/limits/limit-counts.ts";
 import { realTimers } from "../../../../workers/bindings/timers.ts";
+import { HttpError } from "../../../../workers/gateway/http/kafka-error.ts";
 import { Transfers } from "../../../../workers/gateway/http/transfers.ts";
 import { admitted } from "../../../../workers/gateway/routing/bodies.ts";
 import { LiveGateway } from "../live-gateway.ts";
 
 const endless = () => new Promise<never>(() => {});
 
-/** Returns a function that starts a read, and resolves to its status. Only the token "valid" is ever verified. */
+/** Returns a function that starts a read, and resolves to its status. Only the token "valid" has the permission of brokers. */
 function newReader() {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
@@ -17,7 +18,10 @@ function newReader() {
   const directory = {};
   return (tokenId: string, work = async () => 200, isOfBroker = false) => {
     const request = { identity: { credentials: { tokenId, secretHash: [] } } };
-    const authenticate = async () => tokenId === "valid" || endless();
+    const authenticate = async (right: object | null) => {
+      if (tokenId.startsWith("invalid")) await endless();
+      if (right !== null && tokenId !== "valid") throw new HttpError(403, 40301, "");
+    };
     const quorumClient = { directory, access: {}, request, authenticate };
     const context = new Map(Object.entries({ transfers, quorumClient }));
     return admitted(context as never, work, { isOfBroker }).catch(({ status }) => status);
@@ -32,6 +36,15 @@ test("a broker reads while the other clients of its token wait, and are refused 
   await vi.advanceTimersByTimeAsync(5000);
   expect(await Promise.all(statuses)).toEqual([429, 200]);
   expect(refusedWork).toHaveBeenCalledTimes(0);
+});
+
+test("clients that only ask for the metadata of a broker cannot take the reserve of brokers", async () => {
+  const read = newReader();
+  for (let i = 0; i < 100; i++) void read(`user-${i % 5}`, endless, true);
+  await vi.advanceTimersByTimeAsync(0);
+  const status = read("valid", undefined, true);
+  await vi.advanceTimersByTimeAsync(5000);
+  expect(await status).toBe(200);
 });
 
 test("reads with invalid tokens do not delay the first read of a valid one", async () => {

@@ -151,6 +151,24 @@ test("a waiting read ends as soon as its token is revoked", async () => {
   expect(reply()?.kind).toBe("unauthenticated");
 });
 
+test("the permissions of many watchers of many topics are checked in several events", async () => {
+  const { position } = await read();
+  const { cluster } = gateway;
+  for (let i = 0; i < 60; i++) startRead(position, { topics: indexes(100).map(String) });
+  cluster.run(100);
+  const checks = vi.spyOn(cluster.parts(cluster.leader()).authentication, "authenticate");
+  const deliver = cluster.deliver.bind(cluster);
+  const counts: number[] = [];
+  vi.spyOn(cluster, "deliver").mockImplementation((id, event) => {
+    checks.mockClear();
+    deliver(id, event);
+    counts.push(checks.mock.calls.length);
+  });
+  await gateway.makeToken("User:a");
+  cluster.run(100);
+  expect(counts.filter((count) => count > 1).length).toBeGreaterThan(4);
+});
+
 test("watchers that have taken all places leave those of the brokers", async () => {
   const { position } = await read();
   const watchers = indexes(1200).map(() => startRead(position, {}));
