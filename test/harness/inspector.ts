@@ -58,6 +58,11 @@ export class Inspector {
     // The inspector keeps the last thousand messages of the log, which a process without one does not.
     await this.#call("Runtime.discardConsoleEntries");
     await this.#call("HeapProfiler.collectGarbage");
+    return this.allocatedHeapBytes();
+  }
+
+  /** The same with the garbage. */
+  async allocatedHeapBytes(): Promise<number> {
     const usage = (await this.#call("Runtime.getHeapUsage")) as HeapUsage;
     const { usedSize = 0, embedderHeapUsedSize = 0, backingStorageSize = 0 } = usage;
     return usedSize + embedderHeapUsedSize + backingStorageSize;

@@ -18,10 +18,12 @@ export interface HostedQuorum {
   readonly token: string;
   /** The number of log lines with this event. */
   count(event: string): number;
-  /** The live heap of the largest isolate with a voter. Under Miniflare it has all voters and the first gateway. */
+  /** An upper bound of the live heap of the largest isolate with a voter. Under Miniflare it has all voters and the first gateway. */
   heapBytes(): Promise<number>;
 }
 
+/** The limit of Cloudflare. */
+export const ISOLATE_BYTES = 128e6;
 const VOTER_IDS = [1, 2, 3];
 
 export const HOSTS = [
@@ -77,5 +79,11 @@ export async function onMachines(gatewayCount = 1, hosts: Host[] = []): Promise<
 
 async function heapBytesAt(port: number, idPrefix?: string): Promise<number> {
   const inspector = await Inspector.open(port, idPrefix);
-  return inspector.usedHeapBytes().finally(() => inspector.close());
+  try {
+    const bytes = await inspector.allocatedHeapBytes();
+    // A forced collection can pause the controller for a second, which is enough for an election.
+    return bytes < ISOLATE_BYTES ? bytes : await inspector.usedHeapBytes();
+  } finally {
+    inspector.close();
+  }
 }

@@ -10,11 +10,10 @@ import { QuorateClient } from "../../../client/quorate-client.ts";
 import { SIZE } from "../../../src/limits/limits.ts";
 import { waitMs } from "../../harness/wait.ts";
 import { startBrokers } from "./brokers.ts";
-import { HOSTS, type HostedQuorum } from "./hosts.ts";
+import { HOSTS, type HostedQuorum, ISOLATE_BYTES } from "./hosts.ts";
 import type { CacheReport } from "./run-caches.ts";
 
 const TOPIC_PARTITIONS = 3000;
-const ISOLATE_BYTES = 128e6;
 const HEAP_INTERVAL_MS = 5000;
 /** The copies of 100 caches exceed the heap of one process. */
 const CACHE_PROCESSES = 2;
@@ -53,8 +52,8 @@ async function unharmed<T>(
   while (!(await Promise.race([ended, waitMs(HEAP_INTERVAL_MS)])));
   const seconds = Math.round((performance.now() - startMs) / 1000);
   await annotate(`${seconds} s, with a heap of up to ${Math.round(peakBytes / 1e6)} MB`);
-  expect.soft(await readHarm()).toEqual(before);
-  expect.soft(peakBytes).toBeLessThan(ISOLATE_BYTES);
+  expect(await readHarm()).toEqual(before);
+  expect(peakBytes).toBeLessThan(ISOLATE_BYTES);
   return result;
 }
 
