@@ -5,6 +5,7 @@
 
 import { subscribe } from "node:diagnostics_channel";
 import type { Socket } from "node:net";
+import { constants, getPriority, setPriority } from "node:os";
 import { MetadataCache, QuorateClient } from "../../../client/quorate-client.ts";
 
 export interface CacheReport {
@@ -15,6 +16,9 @@ export interface CacheReport {
   /** The requests that failed with another status than 429, or were given up. */
   readonly failedCount: number;
 }
+
+// Real clients do not take the CPU of the gateways, whose threads have a lowered priority on machines.
+setPriority(Math.max(getPriority(), constants.priority.PRIORITY_BELOW_NORMAL));
 
 const sockets: Socket[] = [];
 let failedCount = 0;
