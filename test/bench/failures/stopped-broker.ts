@@ -61,9 +61,16 @@ export async function msUntilInSync(
   await image.catchUp();
   // Brokers know their own partitions, so the search of the image is not measured.
   let requests = isrRequests(cluster, image, brokerId, maxPartitions);
+  // Each broker has an open connection to the active controller, so only a retry has to find that controller.
+  const clients: KafkaClient[] = [];
+  while (clients.length < requests.length) clients.push(await cluster.connect());
   const startMs = performance.now();
   for (;;) {
-    const errors = await Promise.all(requests.map((request) => alterPartition(cluster, request)));
+    const errors = await Promise.all(
+      requests.map(async (request) =>
+        alterPartition(clients.pop() ?? (await cluster.connect()), request),
+      ),
+    );
     const refused = errors.find((error) => error !== null);
     const elapsedMs = performance.now() - startMs;
     if (refused === undefined) return elapsedMs;
@@ -74,12 +81,11 @@ export async function msUntilInSync(
   }
 }
 
-/** Returns the first error, or null. */
+/** Returns the first error, or null, and closes the client. */
 async function alterPartition(
-  cluster: Cluster,
+  client: KafkaClient,
   request: RequestInit<"alterPartition">,
 ): Promise<string | null> {
-  const client = await cluster.connect();
   try {
     const { errorCode, topics } = await client.call("alterPartition", request);
     const codes = topics.flatMap(({ partitions }) => partitions.map((one) => one.errorCode));
