@@ -44,3 +44,8 @@ export function retainedCopyOf(bytes: Uint8Array): Uint8Array {
   copy.set(bytes);
   return copy;
 }
+
+/** `bytes`, or a copy with its own buffer if keeping them would retain a much larger one. */
+export function withoutSlab(bytes: Uint8Array): Uint8Array {
+  return bytes.buffer.byteLength > 2 * bytes.length ? bytes.slice() : bytes;
+}

@@ -21,6 +21,8 @@ export const WorkCost = {
   SCAN: 4,
   /** Decoding one kilobyte of rows that were read. */
   ROW_KILOBYTE: 4,
+  /** Copying one kilobyte of a list of pages, which a change does not decode. */
+  LIST_KILOBYTE: 0.5,
   /** Changing one row in the write-behind buffer. */
   WRITE_ROW: 0.2,
   /** Writing one buffered row to the table, and the link to it. */

@@ -43,6 +43,8 @@ export const MEMORY = {
   unsentResponseBytes: 12 * 1024 * 1024,
   /** The caches of all controllers of an isolate on Cloudflare. Beyond it, the oldest caches are cleared. */
   cacheBytes: 10 * 1024 * 1024,
+  /** The changed rows that all controllers of an isolate on Cloudflare have not stored yet. At half of it a controller stores its rows, and beyond it further records wait for that. */
+  stateBufferBytes: 6 * 1024 * 1024,
   /** Plans for moving replicas: enough for one that is running and one that a client reads, with 200,000 partitions each. A request for a further plan waits. */
   planBytes: 10 * 1024 * 1024,
   /** The reserve for Raft's incoming messages, which clients cannot use. Beyond it, the voter connection with the oldest request is closed. */

@@ -21,7 +21,7 @@ test.for([
   ["cost 3-brokers --seconds 2 --controllers 1", "| 3-brokers |"],
   ["clusters --clusters 2 --controllers 1 --idle-seconds 1", "parked"],
   ["operations --brokers 6 --partitions 200 --seconds 2", "heartbeat"],
-  ["rows --partitions 200 --brokers 3", "| 3 | 100 | shuts down |"],
+  ["rows --partitions 200", "| 30 | 1 to 64 | imported | restarts |"],
   ["watch --brokers 3 --topics 1", "failures: none"],
   ["etcd --rounds 1 --round-ms 200 --changes 1 --watchers 2", "| ms until 2 watching |"],
 ])(

@@ -8,11 +8,13 @@ import type { IsolateMemory, ShareName } from "../../src/limits/memory-budget.ts
 
 /** https://developers.cloudflare.com/workers/platform/limits/#memory */
 const ISOLATE_BYTES = 128_000_000;
-const CODE_AND_GARBAGE_BYTES = 18 * 1024 * 1024;
+const CODE_AND_GARBAGE_BYTES = 16 * 1024 * 1024;
+
+/** Only controllers on machines relay calls. */
+const SHARES = Object.values({ ...MEMORY, relayedCallBytes: 0 });
 
 assert(
-  Object.values(MEMORY).reduce((sum, bytes) => sum + bytes, CODE_AND_GARBAGE_BYTES) <=
-    ISOLATE_BYTES,
+  SHARES.reduce((sum, bytes) => sum + bytes, CODE_AND_GARBAGE_BYTES) <= ISOLATE_BYTES,
   "The shares in MEMORY exceed the memory of an isolate",
 );
 

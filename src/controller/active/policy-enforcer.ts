@@ -5,11 +5,12 @@ import { LogThrottle } from "../../limits/log-throttle.ts";
 import { AclOperation, ResourceType } from "../../protocol/acl-vocabulary.ts";
 import type { AuthorizedAction, PrincipalAndHost } from "../../state/acls/authorizer.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
-import type { PolicyGuard } from "../../state/model/topic-policy.ts";
+import type { PolicyGuard, TopicPolicy } from "../../state/model/topic-policy.ts";
 import { PolicyCheck } from "../../state/policies/policy-check.ts";
 import { lacksPolicies, readingPolicies } from "../../state/policies/policy-set.ts";
-import { TopicTotals } from "../../state/policies/topic-totals.ts";
+import { hasTotal, TopicTotals } from "../../state/policies/topic-totals.ts";
 import type { QuorumClock } from "../health/quorum-clock.ts";
+import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import type { ControllerMetrics } from "../reporting/controller-metrics.ts";
 import { clipped } from "../reporting/event-lines.ts";
 import type { EventLog } from "../reporting/event-log.ts";
@@ -17,6 +18,7 @@ import type { EventLog } from "../reporting/event-log.ts";
 interface EnforcerParts {
   readonly clock: Pick<QuorumClock, "timeMs">;
   readonly events: EventLog;
+  readonly metadata: LocalMetadata;
   readonly metrics: ControllerMetrics;
 }
 
@@ -36,16 +38,45 @@ export class PolicyEnforcer {
   readonly #throttle = new LogThrottle();
   /** Null while there is no policy: then the decisions do not report their changes. */
   #totals: TopicTotals | null = null;
+  /** The count of `countAhead`, and the offset at which it reads. A decision ends it, because it can change topics. */
+  #count: { readonly offset: number; readonly steps: Steps<void> } | null = null;
+  /** The policies whose totals are all counted. */
+  #counted: readonly TopicPolicy[] | null = null;
 
   constructor(parts: EnforcerParts) {
     this.#parts = parts;
   }
 
+  /**
+   * Does one step of counting the totals that are not known yet, and returns whether more are needed. Unlike in a decision, other
+   * changes may run between two steps.
+   */
+  countAhead(): boolean {
+    const { metadata } = this.#parts;
+    if (this.#count === null || this.#count.offset < metadata.log.oldestOffset) {
+      const view = metadata.view();
+      this.#count = { offset: view.offset, steps: this.#countingAll(view) };
+    }
+    if (this.#count.steps.next().done === true) this.#count = null;
+    return this.#count !== null;
+  }
+
   /** Runs a decision on the newest state. Every decision that adds or removes topics or partitions must run here, for the totals. */
   enforcing<T>(view: MetadataView, requester: Requester, decide: Decide<T>): Steps<T> {
+    this.#count = null;
     if (!lacksPolicies(view)) return this.#checking(view, requester, decide);
     this.#totals = null;
     return decide(undefined);
+  }
+
+  *#countingAll(view: MetadataView): Steps<void> {
+    const { policies } = yield* readingPolicies(view);
+    if (policies === this.#counted) return;
+    this.#totals ??= new TopicTotals();
+    const totals = this.#totals;
+    yield* totals.settling(view, policies);
+    for (const policy of policies.filter(hasTotal)) yield* totals.counting(view, policy);
+    this.#counted = policies;
   }
 
   *#checking<T>(view: MetadataView, requester: Requester, decide: Decide<T>): Steps<T> {

@@ -4,6 +4,7 @@
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
+import type { Steps } from "../../base/steps.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { ApiFailure } from "../api/api.ts";
 import type { Responder } from "./responder.ts";
@@ -24,4 +25,19 @@ export function refuseAsNotController(replica: Replica, responder: Responder): v
 export function notControllerReply(replica: Replica): ApiFailure {
   replica.checkLeader();
   return { kind: "not-controller", leaderId: replica.leaderId, epoch: replica.epoch };
+}
+
+/** Refuses a request whose steps are aborted, because this controller is no longer active. */
+export function* refusedWhenAborted<T>(
+  steps: Steps<T>,
+  responder: Pick<Responder, "refuse">,
+): Steps<T> {
+  let isEnded = false;
+  try {
+    const result = yield* steps;
+    isEnded = true;
+    return result;
+  } finally {
+    if (!isEnded) responder.refuse(ErrorCode.NOT_CONTROLLER, notControllerMessage(-1), true);
+  }
 }

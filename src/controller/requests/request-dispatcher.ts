@@ -16,7 +16,11 @@ import { ApiRefusal } from "../api/api-refusal.ts";
 import type { ApiAuthentication } from "../authorization/api-authentication.ts";
 import { onCluster } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
-import { notControllerMessage, notControllerReply } from "../quorum/not-controller.ts";
+import {
+  notControllerMessage,
+  notControllerReply,
+  refusedWhenAborted,
+} from "../quorum/not-controller.ts";
 import { type Responder, replyToGateway } from "../quorum/responder.ts";
 import type { Task } from "../scheduling/task-queue.ts";
 import { ChangeRate, type RateParts } from "./change-rate.ts";
@@ -40,10 +44,15 @@ interface Queued extends Task {
   readonly bytes: number;
   /** The request has waited for another one with its idempotency key. */
   hasAwaitedKey: boolean;
+  isDivisible: boolean;
 }
 
 /** Requests from this size on have a share of their own, so that a few of them cannot exclude all ordinary requests. */
 const LARGE_REQUEST_BYTES = 65_536;
+/** The requests that the totals of policies limit. */
+const NEEDS_TOTALS: ReadonlySet<string> = new Set(["CreateTopics", "CreatePartitions"]);
+/** Other decisions can set the count back again and again, so after this time a request counts the rest in its own decision. */
+const MAX_COUNTING_MS = 20_000;
 const RETRY_AFTER_MS = 1000;
 const NO_MEMORY = "The memory for waiting requests is exhausted. Retry later.";
 const RATE_EXCEEDED =
@@ -123,7 +132,10 @@ export class RequestDispatcher {
         request.responder.refuse(ErrorCode.NOT_CONTROLLER, notControllerMessage(-1));
         return;
       }
-      const caller = this.#authenticate(request, queued.hasAwaitedKey || rate.wasDelayed(queued));
+      const isRepeated = queued.hasAwaitedKey || rate.wasDelayed(queued);
+      if (!isRepeated && NEEDS_TOTALS.has(request.name) && this.#countAhead())
+        yield* refusedWhenAborted(this.#countingTotals(queued), request.responder);
+      const caller = this.#authenticate(request, isRepeated);
       if (caller === null) return;
       // Before the rate: a change that waits for its key must not hold up the delayed change that has the key.
       if (!this.#keyLocks.acquire(request, caller.principal, queued)) {
@@ -140,6 +152,19 @@ export class RequestDispatcher {
     } finally {
       if (!isDelayed) this.#release(queued);
     }
+  }
+
+  /** The first count after an election takes seconds in a large cluster. Inside a decision it would delay the fencing of brokers. */
+  *#countingTotals(queued: Queued): Steps<void> {
+    const { isDivisible, receivedMs } = queued;
+    queued.isDivisible = true;
+    do yield;
+    while (this.#parts.scheduler.nowMs - receivedMs < MAX_COUNTING_MS && this.#countAhead());
+    queued.isDivisible = isDivisible;
+  }
+
+  #countAhead(): boolean {
+    return this.#parts.leadership.active?.scope.policies.countAhead() === true;
   }
 
   /** Authorizes and decides a request. */

@@ -57,6 +57,11 @@ export class Cleaner {
     );
   }
 
+  /** Whether deletions must not wait: the database has little room, or a rebuild adds history at full speed. */
+  get isUrgent(): boolean {
+    return this.#historySize.isShortOfRoom || this.#parts.metadata.log.isRebuilding;
+  }
+
   /** Whether the snapshot in progress keeps the history above its limit in bytes. */
   get awaitsSnapshot(): boolean {
     return this.#generator.pinnedOffset < this.#historySize.exceededOffset;
@@ -214,7 +219,7 @@ export class Cleaner {
         ? Math.min(log.committedEndOffset, log.readableEndOffset)
         : metadata.committedEndOffset;
     size.measure(endOffset);
-    if (!(size.isShortOfRoom || log.isRebuilding) || scheduler.isInterrupted("read")) return;
+    if (!this.isUrgent || scheduler.isInterrupted("read")) return;
     const storedEndOffset = Math.min(state.replayFrom ?? endOffset, endOffset);
     const wanted = Math.min(size.exceededOffset, storedEndOffset - 1, this.#generator.pinnedOffset);
     if (wanted > state.oldestOffset) this.#cleanHistory(wanted, storedEndOffset);

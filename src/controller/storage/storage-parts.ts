@@ -2,6 +2,7 @@
 
 import type { Measurable } from "../../base/sql.ts";
 import type { WorkBudget } from "../../base/work-budget.ts";
+import type { MemoryBudget } from "../../limits/memory-budget.ts";
 import type { ObserverGuard } from "../../raft/progress/observer-guard.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { StoredLog } from "../../raft/storage/raft-log.ts";
@@ -23,6 +24,7 @@ export interface StorageParts extends Measurable {
   readonly clock: Pick<QuorumClock, "mayDelete">;
   readonly scheduler: Scheduler;
   readonly budget: WorkBudget;
+  readonly memory: MemoryBudget;
   readonly events: EventLog;
   readonly log: StoredLog;
   readonly idleRuns: IdleRuns;

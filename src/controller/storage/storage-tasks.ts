@@ -5,6 +5,7 @@
 
 import type { Snapshots } from "../../raft/storage/snapshots.ts";
 import type { StorageFacts } from "../api/snapshots.ts";
+import { ChangeStorm } from "./change-storm.ts";
 import { Cleaner, logBytes } from "./cleaner.ts";
 import { SnapshotGenerator } from "./snapshot-generator.ts";
 import type { StorageParts } from "./storage-parts.ts";
@@ -21,6 +22,8 @@ const MAX_OVERDUE_PAUSE_MS = 150;
 const MIN_VERIFY_PAUSE_MS = 100;
 /** No longer, because the history of the state cannot be pruned while a digest reads it. */
 const MAX_VERIFY_PAUSE_MS = 250;
+/** Deletions wait for the end of a storm of changes, but no longer than this: a steady load must not fill the database. */
+const MAX_CLEANING_DELAY_MS = 30_000;
 /** If all voters rebuild their state, each hands over the leadership only this often. */
 const HANDOVER_INTERVAL_MS = 120_000;
 /** A majority has a better state than a diverged voter, but that one can be elected again. */
@@ -29,8 +32,11 @@ const DIVERGED_HANDOVER_INTERVAL_MS = 10_000;
 export class StorageTasks {
   readonly #parts: StorageParts;
   readonly #cleaner: Cleaner;
+  readonly #storm: ChangeStorm;
   readonly generator: SnapshotGenerator;
   readonly snapshots: Snapshots;
+  /** Since when the cleaner has something to delete; null while it has nothing. */
+  #expiredMs: number | null = null;
   #nextSliceMs = 0;
   /** The end of the log at the last slice of a snapshot. */
   #sliceEndOffset: number;
@@ -45,6 +51,7 @@ export class StorageTasks {
     this.snapshots = parts.snapshots;
     this.generator = new SnapshotGenerator(parts);
     this.#cleaner = new Cleaner(parts, this.generator);
+    this.#storm = new ChangeStorm(parts, nowMs);
     this.#sliceEndOffset = parts.log.endOffset;
     this.#reportRebuild(nowMs);
     parts.metadata.log.beforeReset = () => {
@@ -71,8 +78,10 @@ export class StorageTasks {
 
   /** To be called once after each batch of events. */
   settle(nowMs: number): void {
+    this.#storm.settle(nowMs);
     this.generator.settle(nowMs);
     this.#cleaner.settle(nowMs);
+    this.#expiredMs = this.#cleaner.hasWork ? Math.min(this.#expiredMs ?? nowMs, nowMs) : null;
     this.#parts.verification.settle(nowMs);
     for (const { endOffset, epoch, sizeBytes, reason, deletion } of this.snapshots.takeChanged()) {
       const fields = { endOffset, epoch, sizeBytes, reason: deletion?.reason ?? reason };
@@ -82,19 +91,19 @@ export class StorageTasks {
   }
 
   nextDeadlineMs(): number {
-    return this.#cleaner.hasWork
-      ? 0
-      : Math.min(
-          this.#snapshotDeadlineMs(),
-          this.#cleaner.nextDeadlineMs(),
-          this.#verifyDeadlineMs(),
-          this.#parts.verification.nextDeadlineMs(),
-        );
+    return Math.min(
+      this.#storm.endMs ?? Number.POSITIVE_INFINITY,
+      this.#deletionDeadlineMs(),
+      this.#snapshotDeadlineMs(),
+      this.#cleaner.nextDeadlineMs(),
+      this.#verifyDeadlineMs(),
+      this.#parts.verification.nextDeadlineMs(),
+    );
   }
 
   onDeadline(nowMs: number): void {
     this.#handOverWithoutState(nowMs);
-    this.#runSlice(this.#cleaner, nowMs);
+    if (nowMs >= this.#deletionDeadlineMs()) this.#runSlice(this.#cleaner, nowMs);
     if (nowMs >= this.#snapshotDeadlineMs()) {
       this.#runSlice(this.generator, nowMs);
       const { endOffset } = this.#parts.log;
@@ -117,6 +126,12 @@ export class StorageTasks {
       isRebuilding: metadata.log.isRebuilding,
       brokersAhead: guard.brokersAhead(nowMs),
     };
+  }
+
+  #deletionDeadlineMs(): number {
+    if (!this.#cleaner.hasWork) return Number.POSITIVE_INFINITY;
+    if (this.#storm.endMs === null || this.#expiredMs === null || this.#cleaner.isUrgent) return 0;
+    return this.#expiredMs + MAX_CLEANING_DELAY_MS;
   }
 
   #snapshotDeadlineMs(): number {

@@ -2,10 +2,10 @@
 
 import type { MetadataView, PartitionAt } from "../model/metadata-view.ts";
 import type { OperationState } from "../model/operation-state.ts";
+import { isUnderReplicated } from "../model/partition-mark.ts";
 import type { MinIsr } from "../partitions/min-isr.ts";
 import type { Move } from "../planning/plan.ts";
 import { RiskCheck, unacceptedReason } from "../planning/risks.ts";
-import { isUnderReplicated } from "../table/partition-mark.ts";
 import { nextStep } from "./move-steps.ts";
 
 /** In the order of their repair. */

@@ -9,7 +9,7 @@ import {
   type PartitionAt,
   type PartitionPosition,
 } from "../model/metadata-view.ts";
-import { isUnderReplicated } from "../table/partition-mark.ts";
+import { isUnderReplicated } from "../model/partition-mark.ts";
 import { isBefore } from "./partition-steps.ts";
 
 export const MIN_ISR_CONFIG = "min.insync.replicas";

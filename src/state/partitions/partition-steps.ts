@@ -61,12 +61,13 @@ export function partitionStep(
   const records = new RecordsByTopic();
   let isFirst = true;
   for (const at of partitions) {
+    // A step that began at a bare position would pass over the same deleted lists again, and might never get further.
+    if (!("partition" in at)) continue;
     const isFull = records.size >= maxRecords || budget.isSpentAfter(records.size * APPEND_COST);
     if (isFull && !isFirst) {
       return { records: records.inOrder(), next: at };
     }
     isFirst = false;
-    if (!("partition" in at)) continue;
     const record = recordOf(at);
     budget.spend(record === null ? WorkCost.PARTITION : WorkCost.PARTITION + WorkCost.RECORD);
     records.add(at.topicId, record);

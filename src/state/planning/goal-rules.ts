@@ -8,9 +8,9 @@ import {
   NO_LEADER,
   type PartitionState,
 } from "../model/metadata-view.ts";
+import { isUnderReplicated } from "../model/partition-mark.ts";
 import { isReassigning } from "../partitions/partition-reassignment.ts";
 import { diskProblemOf } from "../partitions/replica-problems.ts";
-import { isUnderReplicated } from "../table/partition-mark.ts";
 import type { Goal, PlanOptions, Scope } from "./plan.ts";
 import { canReceiveReplicas, finalReplicas, isClosedToReplicas } from "./rack-spread.ts";
 import { Role } from "./replica-table.ts";

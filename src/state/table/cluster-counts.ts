@@ -10,7 +10,7 @@ import {
   NO_MARKED_PARTITIONS,
   type PartitionState,
 } from "../model/metadata-view.ts";
-import { isUnderReplicated } from "./partition-mark.ts";
+import { isUnderReplicated } from "../model/partition-mark.ts";
 
 export interface ClusterCounts extends MarkedCounts {
   readonly topics: number;

@@ -1,7 +1,8 @@
 /** Counts the reads and writes of the metadata state against the work budget of the current event. */
 
 import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
-import type { KeyRange, RowKey } from "./rows/row-key.ts";
+import { chunksFrom, isGrowing } from "./rows/growing-rows.ts";
+import { type KeyRange, KeyRanges, type RowKey } from "./rows/row-key.ts";
 import type { NewRow, Row, VersionedStore } from "./versioned-store.ts";
 
 /** Fewer rows are not worth a statement. */
@@ -46,6 +47,14 @@ export class CountedStore implements VersionedStore {
     return this.#store.isFull === true;
   }
 
+  get memoryBytes(): number {
+    return this.#store.memoryBytes ?? 0;
+  }
+
+  limitMemory(maxBytes: number): void {
+    this.#store.limitMemory?.(maxBytes);
+  }
+
   /** A part takes half of the budget by default. */
   writeDue(
     maxRows = Math.max(this.#budget.units / 2 / WorkCost.FLUSH_ROW, MIN_FLUSHED_ROWS),
@@ -83,7 +92,9 @@ export class CountedStore implements VersionedStore {
     const before = this.#store.scannedDeletions ?? 0;
     const rows = this.#store.scan(range, atOffset, limit);
     const deletions = (this.#store.scannedDeletions ?? 0) - before;
-    this.#budget.spend(WorkCost.SCAN + WorkCost.DELETED_ROW * deletions);
+    // The search for a list that has changed lately is answered from memory.
+    const isLookup = limit === 1 && this.#isBuffered(rows[0] ?? null);
+    this.#budget.spend((isLookup ? 0 : WorkCost.SCAN) + WorkCost.DELETED_ROW * deletions);
     this.#countKey(range.start);
     for (const row of rows) {
       this.#countKey(row.key);
@@ -99,8 +110,10 @@ export class CountedStore implements VersionedStore {
 
   putAll(offset: number, rows: readonly NewRow[]): void {
     this.#budget.spend(WorkCost.WRITE_ROW * rows.length);
-    for (const { key, value, grows } of rows)
-      if (grows !== true) this.writtenBytes += key.length + (value?.length ?? tombstoneBytes(key));
+    for (const { key, value, grows } of rows) {
+      if (grows === true && value !== null) this.writtenBytes += chunksFrom(value, offset).length;
+      else this.writtenBytes += key.length + (value?.length ?? tombstoneBytes(key));
+    }
     this.#store.putAll(offset, rows);
   }
 
@@ -131,10 +144,16 @@ export class CountedStore implements VersionedStore {
     this.#budget.spend(WorkCost.ROW_KILOBYTE * Math.floor(key.length / 1024));
   }
 
+  #isBuffered(row: Row | null): boolean {
+    return row !== null && row.offset >= (this.replayFrom ?? Number.POSITIVE_INFINITY);
+  }
+
   #countRead(row: Row | null): void {
     const kilobytes = row === null ? 0 : row.value.length / 1024;
-    const isBuffered = row !== null && row.offset >= (this.replayFrom ?? Number.POSITIVE_INFINITY);
-    const cost = isBuffered ? WorkCost.READ_BUFFERED_ROW : WorkCost.READ_ROW;
-    this.#budget.spend(cost + WorkCost.ROW_KILOBYTE * kilobytes);
+    const cost = this.#isBuffered(row) ? WorkCost.READ_BUFFERED_ROW : WorkCost.READ_ROW;
+    const isList = row !== null && isGrowing(row.key) && row.key < KeyRanges.pages.start;
+    this.#budget.spend(
+      cost + (isList ? WorkCost.LIST_KILOBYTE : WorkCost.ROW_KILOBYTE) * kilobytes,
+    );
   }
 }

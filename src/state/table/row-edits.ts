@@ -6,6 +6,7 @@
 import { complete, countSteps, type Steps } from "../../base/steps.ts";
 import { countBelow } from "./absent-key-cache.ts";
 import { windowsOf } from "./row-scans.ts";
+import { isGrowing } from "./rows/growing-rows.ts";
 import type { RowFormat } from "./rows/row-format.ts";
 import { type KeyRange, type RowKey, rangeAfter } from "./rows/row-key.ts";
 import type { NewRow, Row, VersionedStore } from "./versioned-store.ts";
@@ -27,9 +28,14 @@ const KEYS_PER_SLICE = 256;
 const STEPS_PER_WINDOW = 1000;
 /** Rows that one step encodes. */
 const ROWS_PER_STEP = 8;
-/** A larger row, such as one with several partitions, counts as several steps. */
+/** A larger row counts as several steps. */
 const SMALL_ROW_BYTES = 128;
 const BYTES_PER_STEP = 64;
+
+/** Counts the work of having encoded this many bytes of a row. */
+export function encodingSteps(bytes: number): Steps<void> {
+  return countSteps((bytes - SMALL_ROW_BYTES) / BYTES_PER_STEP);
+}
 
 export class RowEdits {
   readonly #store: VersionedStore;
@@ -84,11 +90,11 @@ export class RowEdits {
     else this.#add(key, format, null, { changed: true, stored: true });
   }
 
-  /** Replaces the value of a row by `longer(value)`, whose bytes begin with the old ones. */
-  grow<T>(key: RowKey, format: RowFormat<T>, longer: (value: T | null) => T): void {
+  /** Replaces the value of a row by `longer`, whose bytes begin with the old ones. */
+  grow<T>(key: RowKey, format: RowFormat<T>, longer: T): void {
     const edit = this.#edit(key, format);
     const grows = edit.value !== null && (edit.grows || !edit.changed);
-    edit.value = longer(edit.value as T | null);
+    edit.value = longer;
     edit.changed = true;
     this.#setLive(key, true);
     edit.grows = grows;
@@ -114,6 +120,15 @@ export class RowEdits {
     return [...this.#storedIn(range, limit), ...this.#liveIn(range)].sort().slice(0, limit);
   }
 
+  /** The first key in a range that was live before this batch, or null. */
+  firstStoredKey(range: KeyRange): RowKey | null {
+    const [row] = this.#store.scan(range, this.offset, 1);
+    if (row === undefined) return null;
+    this.#prefetched ??= new Map();
+    this.#prefetched.set(row.key, row);
+    return row.key;
+  }
+
   flush(): void {
     complete(this.flushing());
   }
@@ -127,9 +142,8 @@ export class RowEdits {
       if (value !== null) {
         const bytes = format.encode(value as never);
         rows.push({ key, value: bytes, grows });
-        // Encoding counts as work, except when old bytes are only copied (a row that grows) or the value is already bytes.
-        const encodedBytes = grows || bytes === value ? 0 : bytes.length;
-        for (let left = encodedBytes; left > SMALL_ROW_BYTES; left -= BYTES_PER_STEP) yield;
+        // Encoding counts as work, except when the value is already bytes, as in all growing rows.
+        if (bytes !== value && !isGrowing(key)) yield* encodingSteps(bytes.length);
       } else if (stored ?? this.#store.get(key, this.offset) !== null) {
         rows.push({ key, value: null });
       }

@@ -8,7 +8,7 @@
  */
 
 import { DamageError } from "../../base/damage-error.ts";
-import type { Sql, SqlValue } from "../../base/sql.ts";
+import type { SqlValue } from "../../base/sql.ts";
 import {
   CHAIN_END,
   comparePositions,
@@ -20,6 +20,7 @@ import {
   unpackVersions,
 } from "./linked-version.ts";
 import type { KeyRange, RowKey } from "./rows/row-key.ts";
+import { type ChainSql, perTable, type StateTable } from "./sql-chains.ts";
 import { IN_ROW_BYTES, stateOverflow } from "./sql-state-end.ts";
 
 /** No version has a higher offset. */
@@ -37,47 +38,57 @@ function joinedVersion(hasValue: string): string {
 
 const LAST = "ORDER BY key DESC, offset DESC LIMIT 1";
 
-const ONE = `SELECT CAST(${packedVersion("? AND key = ?")} AS BLOB) AS packed
-FROM state WHERE (key, offset) <= (?, ?) ${LAST}`;
+const ONE = perTable(
+  (table) => `SELECT CAST(${packedVersion("? AND key = ?")} AS BLOB) AS packed
+FROM ${table} WHERE (key, offset) <= (?, ?) ${LAST}`,
+);
 
-const MANY = `SELECT CAST(group_concat((
+const MANY = perTable(
+  (table) => `SELECT CAST(group_concat((
   SELECT ${joinedVersion("? AND key = wanted.value")}
-  FROM state WHERE (key, offset) <= (wanted.value, ?) ${LAST}
-), '') AS BLOB) AS packed FROM json_each(?) AS wanted`;
+  FROM ${table} WHERE (key, offset) <= (wanted.value, ?) ${LAST}
+), '') AS BLOB) AS packed FROM json_each(?) AS wanted`,
+);
 
 /**
  * For the start of a range and the following keys: the version at an offset, and the last one, which links to the next key.
  * Mostly they are the same. With a bare parameter as its limit, SQLite would compile the statement again for each call.
  */
-const BY_KEY = `WITH RECURSIVE keys(wanted) AS (
+const BY_KEY = perTable(
+  (table) => `WITH RECURSIVE keys(wanted) AS (
   SELECT ? UNION ALL
-  SELECT (SELECT key FROM state WHERE key > wanted AND key < ? ORDER BY key LIMIT 1)
+  SELECT (SELECT key FROM ${table} WHERE key > wanted AND key < ? ORDER BY key LIMIT 1)
   FROM keys WHERE wanted IS NOT NULL LIMIT ? + 0
 )
 SELECT CAST(group_concat((
   SELECT iif(offset <= ?, ${joinedVersion("? AND key = wanted")}, ifnull((
-    SELECT ${joinedVersion("?")} FROM state WHERE key = wanted AND offset <= ? ORDER BY offset DESC LIMIT 1
+    SELECT ${joinedVersion("?")} FROM ${table} WHERE key = wanted AND offset <= ? ORDER BY offset DESC LIMIT 1
   ), '') || ${joinedVersion("0")})
-  FROM state WHERE key <= wanted ${LAST}
-), '') AS BLOB) AS packed FROM keys`;
+  FROM ${table} WHERE key <= wanted ${LAST}
+), '') AS BLOB) AS packed FROM keys`,
+);
 
 /** One bit turns a text into a blob with the same bytes or back, which SQLite compares as another value. */
-const FOLLOWING = `SELECT CAST(group_concat(version, '') AS BLOB) AS packed FROM (
+const FOLLOWING = perTable(
+  (table) => `SELECT CAST(group_concat(version, '') AS BLOB) AS packed FROM (
   SELECT iif(typeof(key) || typeof(link) = 'textblob', ${joinedVersion("?")}, '?') AS version
-  FROM state WHERE (key, offset) > (?, ?) ORDER BY key, offset LIMIT ? + 0
-)`;
+  FROM ${table} WHERE (key, offset) > (?, ?) ORDER BY key, offset LIMIT ? + 0
+)`,
+);
 
 /** SQLite continues a row of about this size on further pages, which makes a search among such rows many times slower. */
 const LARGE_VERSION_BYTES = 900;
 const LARGE_VERSIONS_PER_WINDOW = 32;
 
-const IN_RANGE = "FROM state WHERE key > ? AND key < ? ORDER BY key";
-const NTH_IN_RANGE = `SELECT CAST(ifnull((
+const inRange = (table: StateTable) => `FROM ${table} WHERE key > ? AND key < ? ORDER BY key`;
+const NTH_IN_RANGE = perTable(
+  (table) => `SELECT CAST(ifnull((
   SELECT large FROM (
     SELECT iif(octet_length(key) + octet_length(link) + ifnull(octet_length(value), 0) > ${LARGE_VERSION_BYTES}, ${packedVersion("0")}, NULL) AS large
-    ${IN_RANGE} LIMIT ? + 0
+    ${inRange(table)} LIMIT ? + 0
   ) WHERE large IS NOT NULL LIMIT 1 OFFSET ${LARGE_VERSIONS_PER_WINDOW}
-), (SELECT ${packedVersion("0")} ${IN_RANGE} LIMIT 1 OFFSET ? + 0)) AS BLOB) AS packed`;
+), (SELECT ${packedVersion("0")} ${inRange(table)} LIMIT 1 OFFSET ? + 0)) AS BLOB) AS packed`,
+);
 
 interface ReadOptions {
   /** True to read the values as well, of the versions that have the wanted key. */
@@ -88,7 +99,11 @@ export const WITH_VALUES: ReadOptions = { hasValues: true };
 export const WITHOUT_VALUES: ReadOptions = { hasValues: false };
 
 /** The last version at or before a position. Its key is a smaller one if the row has no version there. */
-export function versionAt(sql: Sql, position: Position, { hasValues }: ReadOptions): LinkedVersion {
+export function versionAt(
+  sql: ChainSql,
+  position: Position,
+  { hasValues }: ReadOptions,
+): LinkedVersion {
   const { key, offset } = position;
   const [version] = query(sql, ONE, Number(hasValues), key, key, offset);
   if (version !== undefined && covers(version, position)) return version;
@@ -97,7 +112,7 @@ export function versionAt(sql: Sql, position: Position, { hasValues }: ReadOptio
 
 /** The same as `versionAt` for each position, with few statements if their offsets are equal or beyond all versions. */
 export function versionsAt(
-  sql: Sql,
+  sql: ChainSql,
   positions: readonly Position[],
   options: ReadOptions,
 ): LinkedVersion[] {
@@ -122,7 +137,7 @@ export function versionsAt(
  * other versions. The first statement reads `expected` keys, and each further one twice as many.
  */
 export function* versionsIn(
-  sql: Sql,
+  sql: ChainSql,
   range: KeyRange,
   atOffset: number,
   options: ReadOptions & { readonly expected: number },
@@ -153,7 +168,7 @@ export function* versionsIn(
  * no other rows between them. Large values are not read.
  */
 export function versionsFrom(
-  sql: Sql,
+  sql: ChainSql,
   position: Position,
   count: number,
   { hasValues }: ReadOptions,
@@ -172,14 +187,16 @@ export function versionsFrom(
 }
 
 /** Some key inside a range that follows about `count` versions, fewer if they are large, or the end of the range. */
-export function keyAfterVersions(sql: Sql, { start, end }: KeyRange, count: number): RowKey {
-  const key = query(sql, NTH_IN_RANGE, start, end, count, start, end, count)[0]?.key;
+export function keyAfterVersions(sql: ChainSql, { start, end }: KeyRange, count: number): RowKey {
+  // With a separate index, the size of the rows does not slow down a search.
+  const measured = sql.table === "state" ? count : 0;
+  const key = query(sql, NTH_IN_RANGE, start, end, measured, start, end, count)[0]?.key;
   if (key === undefined || (key > start && key < end)) return key ?? end;
   throw new DamageError("state", "a row is misplaced");
 }
 
 function acceptOrRead(
-  sql: Sql,
+  sql: ChainSql,
   version: LinkedVersion | undefined,
   position: Position,
   options: ReadOptions,
@@ -189,8 +206,12 @@ function acceptOrRead(
   return lacksValue && version.key === position.key ? versionAt(sql, position, options) : version;
 }
 
-function query(sql: Sql, statement: string, ...params: SqlValue[]): LinkedVersion[] {
-  const packed = sql.all(statement, ...params)[0]?.packed;
+function query(
+  sql: ChainSql,
+  statements: Readonly<Record<StateTable, string>>,
+  ...params: SqlValue[]
+): LinkedVersion[] {
+  const packed = sql.all(statements[sql.table], ...params)[0]?.packed;
   if (!(packed instanceof Uint8Array)) return [];
   return unpackVersions(packed, (position, bytes) => stateOverflow(sql).completed(position, bytes));
 }

@@ -16,7 +16,7 @@ export interface NewRow {
   readonly key: RowKey;
   /** Null for a tombstone. */
   readonly value: Uint8Array | null;
-  /** True when the value begins with that of the previous version. */
+  /** True when the value is the previous one with further chunks (`growing-rows.ts`). */
   readonly grows?: boolean;
 }
 
@@ -42,6 +42,12 @@ export interface VersionedStore {
   /** Only for stores that buffer rows: true when `writeDue` has to be called before further rows are put. */
   readonly isFull?: boolean;
 
+  /** Only for stores that buffer rows: an estimate of the memory of the buffer. */
+  readonly memoryBytes?: number;
+
+  /** Only for stores that buffer rows: sets the `memoryBytes` at which the store is full. A write is due at half of them. */
+  limitMemory?(maxBytes: number): void;
+
   /** Only for stores that buffer rows: writes a part of the buffer if a write is due. Returns the number of rows accessed. */
   writeDue?(maxRows?: number): number;
 
@@ -66,7 +72,7 @@ export interface VersionedStore {
   /** The live rows with start <= key < end at `atOffset`, by key, at most `limit`. */
   scan(range: { start: RowKey; end: RowKey }, atOffset: number, limit: number): Row[];
 
-  /** The offset of the newest version or tombstone at or below `atOffset` among a few rows; -1 when there is none. */
+  /** The offset of the newest version or tombstone at or below `atOffset` among a few rows; -1 when there is none. Appended chunks need not count. */
   lastWriteOffset(range: { start: RowKey; end: RowKey }, atOffset: number): number;
 
   /** Writes a version of each row at `offset`, and replaces versions with the same offset. */

@@ -10,7 +10,9 @@ export const MAX_TOPIC_WEIGHT = 200_000;
 
 /** Covers the configs of a topic, and that its rows lie apart from those of the other topics in the request. */
 const MIN_EXISTING_TOPIC_WEIGHT = 64;
-/** For an entry of an index, or a partition that is decoded and encoded again. */
+/** The entries of so many partitions in the index of one broker weigh as much as one rewritten partition. */
+const PARTITIONS_PER_GROUP = 128;
+/** For such a group of entries, or a partition that is decoded and encoded again. */
 const REWRITE_WEIGHT = 4;
 
 interface TopicShape {
@@ -18,14 +20,14 @@ interface TopicShape {
   readonly replicationFactor: number;
 }
 
-/** The partitions, or their entries in the index by broker if those weigh more. The index has one for each page and broker. */
+/** The partitions, or their entries in the index by broker if those weigh more. */
 export function topicWeight(
   { partitions, replicationFactor }: TopicShape,
   brokerCount: number,
 ): number {
-  const replicasPerPage = Math.min(partitions, PARTITIONS_PER_PAGE) * replicationFactor;
-  const pages = Math.ceil(partitions / PARTITIONS_PER_PAGE);
-  return Math.max(partitions, REWRITE_WEIGHT * pages * Math.min(replicasPerPage, brokerCount));
+  const replicasPerGroup = Math.min(partitions, PARTITIONS_PER_GROUP) * replicationFactor;
+  const groups = Math.ceil(partitions / PARTITIONS_PER_GROUP);
+  return Math.max(partitions, REWRITE_WEIGHT * groups * Math.min(replicasPerGroup, brokerCount));
 }
 
 /** The weight of deleting a topic. */

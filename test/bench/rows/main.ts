@@ -1,23 +1,24 @@
-/** `npm run bench -- rows`: prints the rows for each changed partition, in small and in large topics. */
+/** `npm run bench -- rows`: prints the cost of each partition change in several shapes of a cluster. */
 
 import { parseArgs } from "node:util";
-import { countRows } from "./count-rows.ts";
+import { countRows, SHAPES } from "../../harness/controller/count-rows.ts";
 
-const { values } = parseArgs({
-  options: {
-    partitions: { type: "string", default: "30000" },
-    brokers: { type: "string", multiple: true, default: ["3", "100"] },
-  },
-});
+const { values } = parseArgs({ options: { partitions: { type: "string" } } });
 
-console.log("| brokers | partitions per topic | the broker | rows read | rows written | CPU, µs |");
-console.log("|---|---|---|---|---|---|");
-for (const brokers of values.brokers.map(Number)) {
-  for (const partitionsPerTopic of [1, 100]) {
-    const costs = countRows({ brokers, partitions: Number(values.partitions), partitionsPerTopic });
-    for (const [change, { read, written, cpuMs }] of Object.entries(costs)) {
-      const numbers = [read.toFixed(3), written.toFixed(3), Math.round(1000 * cpuMs)];
-      console.log(`| ${[brokers, partitionsPerTopic, change, ...numbers].join(" | ")} |`);
-    }
+console.log(
+  "| brokers | partitions per topic | topic ids | the broker | rows read | rows written | growth, bytes | CPU, µs |",
+);
+console.log("|---|---|---|---|---|---|---|---|");
+for (const shape of SHAPES) {
+  const { brokers, sizes, ids } = shape;
+  const size = [...new Set([Math.min(...sizes), Math.max(...sizes)])].join(" to ");
+  const costs = countRows({ ...shape, partitions: Number(values.partitions ?? shape.partitions) });
+  for (const [change, { read, written, growthBytes, cpuMs }] of Object.entries(costs)) {
+    const numbers = [
+      read.toFixed(3),
+      written.toFixed(3),
+      ...[growthBytes, 1000 * cpuMs].map(Math.round),
+    ];
+    console.log(`| ${[brokers, size, ids, change, ...numbers].join(" | ")} |`);
   }
 }

@@ -10,6 +10,8 @@ export class CountingSql extends NodeSql {
   rowsRead = 0;
   /** The rows of the state table, which a statement returns as one value. Null until a caller starts the count. */
   versionsRead: number | null = null;
+  /** The entries that were added to the index of `state_page` or removed from it. Cloudflare bills them as rows. */
+  indexRowsWritten = 0;
 
   /** An independent copy. It is a file without flushes, because SQLite limits a named database in memory to 1 GiB. */
   copy(): CountingSql {
@@ -28,6 +30,8 @@ export class CountingSql extends NodeSql {
   override exec(statement: string, ...params: SqlValue[]): void {
     this.statements += 1;
     super.exec(statement, ...params);
+    if (/^(INSERT OR IGNORE INTO|DELETE FROM) state_page /.test(statement))
+      this.indexRowsWritten += Number(super.all("SELECT changes() AS count")[0]?.count);
   }
 
   override all(statement: string, ...params: SqlValue[]): Row[] {

@@ -13,6 +13,7 @@ import { createControllerNode, type OpenNode } from "../../../src/controller/con
 import type { ControllerParts } from "../../../src/controller/controller-parts.ts";
 import type { MetadataRead } from "../../../src/controller/http/read-table.ts";
 import type { NodeEvent } from "../../../src/controller/node-event.ts";
+import type { IsolateMemory } from "../../../src/limits/memory-budget.ts";
 import {
   APIS,
   type ApiName,
@@ -20,7 +21,7 @@ import {
   type ResponseOf,
 } from "../../../src/protocol/apis.ts";
 import { FrameSplitter } from "../../../src/protocol/frame-splitter.ts";
-import { decodeCause } from "../../../src/protocol/metadata-record.ts";
+import { decodeCause, type NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
 import { decodeResponse, encodeRequest } from "../../../src/protocol/request-frame.ts";
 import type { MetadataView } from "../../../src/state/model/metadata-view.ts";
@@ -46,6 +47,7 @@ export interface LargeClusterOptions {
   /** Broker ids count from 1. */
   readonly brokers: number;
   readonly elr?: boolean;
+  readonly isolateMemory?: IsolateMemory;
   readonly properties?: Readonly<Record<string, string>>;
 }
 
@@ -149,7 +151,7 @@ export class LargeCluster {
     while (state.isWriteDue) this.#turn(() => state.writeDue());
     this.#sql.versionsRead ??= 0;
     const written = Number(this.#sql.all("SELECT total_changes() AS count")[0]?.count);
-    return { read: this.#sql.versionsRead, written };
+    return { read: this.#sql.versionsRead, written: written + this.#sql.indexRowsWritten };
   }
 
   /** Measures the cost of the events that `run` causes. */
@@ -187,15 +189,33 @@ export class LargeCluster {
     }
   }
 
+  /** Appends records without a request. */
+  append(records: readonly NewRecord[]): void {
+    this.#turn(() => this.parts.leadership.active!.pipeline.append({ records, atomic: false }));
+    this.#handle({ kind: "tick" });
+    this.finish();
+  }
+
   /** Sends a request and advances the time until it has a response. */
   call<N extends ApiName>(
     api: N,
     body: RequestInit<N>,
     version: number = APIS[api].request.maxVersion,
   ): ResponseOf<N> {
+    return this.send(api, body, version)();
+  }
+
+  /** Sends a request. The result advances the time until it has a response. */
+  send<N extends ApiName>(
+    api: N,
+    body: RequestInit<N>,
+    version: number = APIS[api].request.maxVersion,
+  ): () => ResponseOf<N> {
     this.#handle({ kind: "bytes", connectionId: 1, bytes: this.#frameOf(api, body, version) });
-    while (this.#frames.length === 0) this.tick();
-    return decodeResponse(api, version, this.#frames.shift() ?? new Uint8Array(0)).body;
+    return () => {
+      while (this.#frames.length === 0) this.tick();
+      return decodeResponse(api, version, this.#frames.shift() ?? new Uint8Array(0)).body;
+    };
   }
 
   /**
@@ -328,6 +348,7 @@ export class LargeCluster {
       controllerId: 1,
       seed: new Uint8Array(16),
       nowMs: this.nowMs,
+      isolateMemory: this.#options.isolateMemory,
       properties: { "leader.imbalance.check.interval.seconds": "60", ...this.#options.properties },
     };
     return this.#turn(() => createControllerNode(this.#sql, options));

@@ -9,7 +9,7 @@ const DAMAGE_STREAM = 12;
 const HOUR_MS = 3_600_000;
 const STEPS_MS = [HOUR_MS / 6, 24 * HOUR_MS, 365 * 24 * HOUR_MS];
 /** The tables with most of the data get more than their share. Null stands for a random table. */
-const TABLES = ["state", "state", "raft_batch", null, null, null];
+const TABLES = ["state", "state_page", "raft_batch", null, null, null];
 
 export const DAMAGE_KINDS: readonly DamageFault["kind"][] = [
   "flip-bit",
@@ -22,7 +22,7 @@ export const DAMAGE_KINDS: readonly DamageFault["kind"][] = [
 
 const STORED_TABLES = [
   ...["format", "raft_election", "raft_batch", "raft_epoch", "raft_start"],
-  ...["raft_snapshot", "raft_snapshot_batch", "state", "state_end"],
+  ...["raft_snapshot", "raft_snapshot_batch", "state", "state_page", "state_end"],
 ];
 
 /** Events that must occur in a large number of seeds. */

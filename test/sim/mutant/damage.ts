@@ -58,7 +58,7 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
         file: "src/state/table/sql-chain-reader.ts",
         find: "if (version !== undefined && covers(version, position)) return version;",
         replace: `if (version !== undefined && covers(version, position)) return version;
-          const [after] = sql.all("SELECT key, offset FROM state WHERE (key, offset) > (?, ?) LIMIT 1", key, offset);
+          const [after] = sql.all("SELECT key, offset FROM " + sql.table + " WHERE (key, offset) > (?, ?) LIMIT 1", key, offset);
           if (version !== undefined) return { ...version, next: after ?? CHAIN_END };`,
       },
     ],

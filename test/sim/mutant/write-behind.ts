@@ -46,7 +46,7 @@ export const WRITE_BEHIND_MUTANTS: readonly Mutant[] = [
       "a read finds the rows of an unfinished write, also when their records are replayed after a crash",
     patches: [
       {
-        file: STORE,
+        file: "src/state/table/cached-table.ts",
         find: "return Math.min(atOffset, this.#table.endOffset - 1);",
         replace: "return atOffset;",
       },

@@ -1,7 +1,9 @@
 /** The table behind the write-behind store. Each write returns a function that undoes it. */
 
+import { rowAtOffset } from "../../../src/state/table/merged-rows.ts";
 import type { RowVersion } from "../../../src/state/table/row-buffer.ts";
 import type { RowKey } from "../../../src/state/table/rows/row-key.ts";
+import type { Row } from "../../../src/state/table/versioned-store.ts";
 import { MemoryVersionedStore } from "../../support/memory-versioned-store.ts";
 import { broken } from "./write-behind-options.ts";
 
@@ -17,6 +19,11 @@ export class BulkTable extends MemoryVersionedStore {
   /** All versions in the table, by offset and key. */
   readonly #versions = new Map<string, RowVersion>();
 
+  override get(key: RowKey, atOffset: number): Row | null {
+    const row = super.get(key, atOffset);
+    return row && rowAtOffset(row, atOffset);
+  }
+
   /** Writes versions beyond the end offset. They are complete when `endOffset` is higher than it, and becomes the new one. */
   putVersions(rows: readonly RowVersion[], endOffset: number): () => void {
     const before = this.endOffset;
@@ -31,10 +38,19 @@ export class BulkTable extends MemoryVersionedStore {
       }
       if (this.#versions.has(idOf(row))) broken(`${key} at ${offset} is written twice`);
     }
-    this.#add(rows);
+    const replaced: Row[] = [];
+    const added = rows.map((row) => {
+      if (row.grows !== true) return row;
+      const stored = super.get(row.key, row.offset) ?? broken(`${row.key} grows, but is missing`);
+      if (lastOffsetOf(stored) >= before) broken(`${row.key} grows twice`);
+      replaced.push(stored);
+      return { ...row, offset: stored.offset };
+    });
+    this.#add(added);
     const undoEnd = this.#setEnd(Math.max(endOffset, before), !isComplete);
     return () => {
-      this.#remove(rows);
+      this.#remove(added);
+      this.#add(replaced);
       undoEnd();
     };
   }
@@ -44,15 +60,19 @@ export class BulkTable extends MemoryVersionedStore {
     return this.#setEnd(endOffset, true);
   }
 
-  /** Deletes the versions beyond the end offset of some keys from `start` on. `next` is the key where the rest starts. */
+  /** Deletes the versions and chunks beyond the end offset of some keys from `start` on. `next` is the key where the rest starts. */
   deleteBeyondEnd(start: RowKey): { readonly next: RowKey | null; readonly undo: () => void } {
-    const beyond = [...this.#versions.values()].filter(({ key, offset }) => {
-      return key >= start && offset >= this.endOffset;
+    const beyond = [...this.#versions.values()].filter((row) => {
+      return row.key >= start && lastOffsetOf(row) >= this.endOffset;
     });
     const keys = [...new Set(beyond.map(({ key }) => key))].sort();
     const next = keys[this.endOffset === 0 ? KEYS_PER_PART : KEYS_PER_DELETION] ?? null;
     const removed = beyond.filter(({ key }) => next === null || key < next);
+    const shortened = removed.flatMap(({ key, offset }) =>
+      offset < this.endOffset ? { ...this.get(key, this.endOffset - 1)!, offset } : [],
+    );
     this.#remove(removed);
+    this.#add(shortened);
     const undoEnd = this.#setEnd(this.endOffset, next !== null);
     return {
       next,
@@ -72,7 +92,7 @@ export class BulkTable extends MemoryVersionedStore {
       this.scan({ start, end: "~" }, oldestOffset, KEYS_PER_PART + 1)[KEYS_PER_PART]?.key ?? null;
     const removed = [...this.#versions.values()].filter(({ key, offset }) => {
       const isInPart = key >= start && (next === null || key < next);
-      return isInPart && offset <= oldestOffset && this.get(key, oldestOffset)?.offset !== offset;
+      return isInPart && offset <= oldestOffset && super.get(key, oldestOffset)?.offset !== offset;
     });
     this.#remove(removed);
     return { next, undo: () => this.#add(removed) };
@@ -97,6 +117,10 @@ export class BulkTable extends MemoryVersionedStore {
       versions.filter(({ offset }) => this.#versions.has(idOf({ key, offset }))),
     );
   }
+}
+
+function lastOffsetOf({ key, offset, value }: RowVersion): number {
+  return value === null ? offset : rowAtOffset({ key, offset, value }, Infinity).offset;
 }
 
 function idOf({ key, offset }: Pick<RowVersion, "key" | "offset">): string {

@@ -5,10 +5,11 @@
 
 import { ApplyingLog } from "../../../src/controller/metadata/applying-log.ts";
 import { readBatches } from "../../../src/protocol/record-batch.ts";
+import type { BulkStore } from "../../../src/state/table/cached-table.ts";
 import type { RowVersion } from "../../../src/state/table/row-buffer.ts";
 import type { RowKey } from "../../../src/state/table/rows/row-key.ts";
 import type { NewRow, Row, VersionedStore } from "../../../src/state/table/versioned-store.ts";
-import type { BulkStore, WriteBehindStore } from "../../../src/state/table/write-behind-store.ts";
+import type { WriteBehindStore } from "../../../src/state/table/write-behind-store.ts";
 import { MemoryLog } from "../../support/memory-log.ts";
 import type { Disk } from "./disk.ts";
 import { type JournalEntry, JournaledState } from "./journaled-state.ts";

@@ -8,8 +8,14 @@ import {
 } from "../../../src/protocol/metadata-record.ts";
 import { applyBatch } from "../../../src/state/metadata-writer.ts";
 import { MetadataReader } from "../../../src/state/table/metadata-reader.ts";
-import { appendTopics } from "../../../src/state/table/rows/first-pages.ts";
-import { PageIndexes, RowKeys } from "../../../src/state/table/rows/row-key.ts";
+import { withEntries } from "../../../src/state/table/rows/page-list.ts";
+import {
+  PAGES_END,
+  type PageAt,
+  type PageIndex,
+  PageIndexes,
+  RowKeys,
+} from "../../../src/state/table/rows/row-key.ts";
 import { MemoryVersionedStore } from "../../support/memory-versioned-store.ts";
 import { record, TOPIC_A, TOPIC_B } from "../invariant/histories.ts";
 import { wrongIndexes } from "./compare-indexes.ts";
@@ -44,6 +50,11 @@ function apply(lastOffset: number, ...records: readonly NewRecord[]): void {
   applyBatch(store, { lastOffset, records: records.map((one) => decodeRecord(encodeRecord(one))) });
 }
 
+function addPage(index: PageIndex, at: PageAt): void {
+  const key = RowKeys.pageList(index, PAGES_END);
+  store.putAll(1, [{ key, value: withEntries(store.get(key, 0)!.value, [at], 1) }]);
+}
+
 function wrong(offset: number): string[] {
   return wrongIndexes(new MetadataReader(store, offset), store);
 }
@@ -64,37 +75,25 @@ test.each([
   ["imbalanced", `the mark imbalanced: missing ${TOPIC_A}-0`],
   ["elr", `the mark elr: missing ${TOPIC_A}-0`],
 ])("a page that lacks the mark %s is reported", (mark, first) => {
-  store.putAll(1, [{ key: RowKeys.firstPages(PageIndexes.ofMark(mark), TOPIC_A), value: null }]);
+  store.putAll(1, [{ key: RowKeys.pageList(PageIndexes.ofMark(mark), PAGES_END), value: null }]);
   expect(wrong(1)[0]).toBe(first);
 });
 
 test("a mark on a page without a reason for it is reported", () => {
-  store.putAll(1, [
-    { key: RowKeys.furtherPage(PageIndexes.ofMark("elr"), TOPIC_B, 1), value: new Uint8Array([1]) },
-  ]);
+  addPage(PageIndexes.ofMark("elr"), { topicId: TOPIC_B, page: 1 });
   expect(wrong(1)).toEqual([`the marked pages: extra entry elr/${TOPIC_B}/0000000001`]);
 });
 
 test("a partition that is missing in the index of a broker is reported, also for an ELR member", () => {
-  store.putAll(1, [{ key: RowKeys.firstPages(PageIndexes.ofBroker(2), TOPIC_A), value: null }]);
+  store.putAll(1, [{ key: RowKeys.pageList(PageIndexes.ofBroker(2), PAGES_END), value: null }]);
   expect(wrong(1)).toEqual([
     `the partitions of broker 2: missing ${TOPIC_A}-0`,
     `the pages of brokers: missing 0000000002/${TOPIC_A}/0000000000`,
   ]);
 });
 
-test("a page in the index of a broker without a replica there is reported, the first page or another", () => {
-  const list = appendTopics(appendTopics(null, [TOPIC_A], 0), [TOPIC_B], 1);
-  const key = RowKeys.firstPages(PageIndexes.ofBroker(2), TOPIC_A);
-  const tooMuch = `${key.slice(-7)}${TOPIC_B.slice(7)}`;
-  store.putAll(1, [{ key, value: list }]);
-  expect(wrong(1)).toEqual([`the pages of brokers: extra entry 0000000002/${tooMuch}/0000000000`]);
-  store.truncate(1);
-  const further = {
-    key: RowKeys.furtherPage(PageIndexes.ofBroker(1), TOPIC_A, 3),
-    value: new Uint8Array([0]),
-  };
-  store.putAll(1, [further]);
+test("a page in the index of a broker without a replica there is reported", () => {
+  addPage(PageIndexes.ofBroker(1), { topicId: TOPIC_A, page: 3 });
   expect(wrong(1)).toEqual([`the pages of brokers: extra entry 0000000001/${TOPIC_A}/0000000003`]);
 });
 

@@ -6,6 +6,8 @@ import type {
   PartitionMark,
   PartitionState,
 } from "../../../src/state/model/metadata-view.ts";
+import { pagesIn } from "../../../src/state/table/rows/page-list.ts";
+import { PARTITIONS_PER_PAGE } from "../../../src/state/table/rows/partition-page.ts";
 import type { KeyRange } from "../../../src/state/table/rows/row-key.ts";
 import type { VersionedStore } from "../../../src/state/table/versioned-store.ts";
 import { everyMark, markedPartitions } from "../../support/marked-partitions.ts";
@@ -39,10 +41,7 @@ const ANSWER_DUE_KEYS = { start: "answer-due/", end: "answer-due0" };
 const ANSWERS_OF_KEYS = { start: "answers-of/", end: "answers-of0" };
 const ACCESS_TOKEN_KEYS = { start: "access-token/", end: "access-token0" };
 const ACL_KEYS = { start: "acl/", end: "acl0" };
-const PARTITIONS_PER_PAGE = 128;
 const TOPIC_CONFIGS = 2;
-const UUID_CHARS = 22;
-const OFFSET_BYTES = 6;
 
 /** One sentence for each wrong index. */
 export function wrongIndexes(view: MetadataView, store: VersionedStore): string[] {
@@ -141,18 +140,11 @@ function nameOf({ topicId, partitionIndex }: PartitionAt): string {
   return `${topicId}-${partitionIndex}`;
 }
 
-/** The pages in an index: the lists of first pages, and each further page. Includes pages that do not exist. */
+/** The pages in the lists of an index. Includes pages that do not exist. */
 function storedPages(store: VersionedStore, keys: KeyRange, offset: number): string[] {
   return store.scan(keys, offset, ALL).flatMap(({ key, value }) => {
-    const [, index = "", topicId = "", page] = key.split("/");
-    if (page !== undefined) return `${index}/${topicId}/${page}`;
-    const rest = UUID_CHARS - topicId.length;
-    const pages: string[] = [];
-    for (let at = 1; at < value.length; at += rest + OFFSET_BYTES) {
-      const id = topicId + Buffer.from(value.subarray(at, at + rest)).toString("latin1");
-      pages.push(`${index}/${id}/${digits(0)}`);
-    }
-    return pages;
+    const [, index] = key.split("/");
+    return pagesIn(value).map(({ topicId, page }) => `${index}/${topicId}/${digits(page)}`);
   });
 }
 

@@ -15,6 +15,7 @@ const MAX_BATCH_BYTES = 1_900_000;
 /** The budget of an event and one large step. */
 const MAX_WORK = 6000;
 const SESSION_MS = 9000;
+/** The limits count four stored pages as one, because pages are read together. */
 const PARTITIONS_PER_PAGE = 128;
 
 /** Statements and rows that do not depend on the number of partitions. */
@@ -261,4 +262,24 @@ it("ListPartitionReassignments does not read partitions without a reassignment",
     expect(topics.map((each) => each.name)).toEqual([name]);
   });
   expectPaged(cost, 0, 0);
+});
+
+it("a topic on 100 brokers grows to 64,000 partitions, and is deleted within the work budget", () => {
+  const cluster = new LargeCluster({ brokers: 100 });
+  cluster.create(1, 8000);
+  const { name, topicId } = topicsOf(cluster)[0]!;
+  for (let total = 16_000; total <= 64_000; total += 8000) {
+    const topics = [{ name, count: total, assignments: null }];
+    expect(
+      cluster.call("createPartitions", { topics, timeoutMs: 5000 }).results[0]?.errorCode,
+    ).toBe(0);
+  }
+  cluster.finish();
+  const cost = cluster.measure(() => {
+    cluster.call("deleteTopics", { topics: [{ name }], timeoutMs: 5000 });
+    cluster.finish();
+  });
+  expectBounded(cost);
+  const view = cluster.view();
+  expect([count(view.partitions(topicId)), count(view.partitionsOfBroker(1))]).toEqual([0, 0]);
 });

@@ -169,7 +169,7 @@ describe("topic replay", () => {
     const withBoth = state.keys();
     const removal = state.apply(record("removeTopic", { topicId: TOPIC }));
     expect(state.keys()).toEqual(before);
-    expect(withBoth.length).toBe(before.length + 2 + 1 + 2 * 3);
+    expect(withBoth.length).toBe(before.length + 2 + 1 + 5);
     expect(state.view(removal - 1).topicByName("events_new")?.partitionCount).toBe(130);
   });
 

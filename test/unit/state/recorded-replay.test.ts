@@ -5,8 +5,8 @@ import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import { applyBatch } from "../../../src/state/metadata-writer.ts";
 import { MetadataReader } from "../../../src/state/table/metadata-reader.ts";
 import { brokerRow } from "../../../src/state/table/rows/broker-row.ts";
-import { appendTopics, topicIdsIn } from "../../../src/state/table/rows/first-pages.ts";
-import { pageOfIndexKey } from "../../../src/state/table/rows/row-key.ts";
+import { pagesIn, withEntries } from "../../../src/state/table/rows/page-list.ts";
+import { pageRow } from "../../../src/state/table/rows/page-row.ts";
 import { SqlVersionedStore } from "../../../src/state/table/sql-versioned-store.ts";
 import type { VersionedStore } from "../../../src/state/table/versioned-store.ts";
 import { MemoryVersionedStore, pruneAll } from "../../support/memory-versioned-store.ts";
@@ -16,7 +16,7 @@ import { dumpView } from "./view-dump.ts";
 const EVERYTHING = { start: " ", end: "~" };
 
 /**
- * All live rows as bytes. Snapshots do not contain the offsets of registrations and index entries, so these are set to 0.
+ * All live rows as bytes. Snapshots do not contain the offsets of registrations and chunks, so these are set to 0.
  */
 function rowsAt(store: VersionedStore, offset: number): Map<string, string> {
   const rows = store.scan(EVERYTHING, offset, 100_000).map(({ key, value }) => {
@@ -29,9 +29,8 @@ function withoutOffset(key: string, value: Uint8Array): Uint8Array {
   if (key.startsWith("broker/")) {
     return brokerRow.encode({ ...brokerRow.decode(value), registrationOffset: 0 });
   }
-  if (!key.includes("-page/") || pageOfIndexKey(key).page > 0) return value;
-  const lists = topicIdsIn(value, key).map((topicId) => appendTopics(null, [topicId], 0));
-  return Buffer.concat(lists);
+  if (key.includes("-page/")) return withEntries(null, pagesIn(value), 0);
+  return key.startsWith("page/") ? pageRow.decode(value).merged().bytes.slice().fill(0, -6) : value;
 }
 
 function snapshotRows(name: string): Map<string, string> {

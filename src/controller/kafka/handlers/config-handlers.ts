@@ -16,6 +16,7 @@ import { describeConfigs } from "../../../state/configs/describe-configs.ts";
 import type { Decision } from "../../../state/model/decision.ts";
 import type { MetadataView } from "../../../state/model/metadata-view.ts";
 import { clearingElrsFirst } from "../../../state/partitions/clear-elrs.ts";
+import { refusedWhenAborted } from "../../quorum/not-controller.ts";
 import {
   type Handler,
   type Handlers,
@@ -24,7 +25,6 @@ import {
   localRead,
   mutation,
   type RequestContext,
-  refusedWhenAborted,
 } from "./handler.ts";
 
 export const CONFIG_HANDLERS = {

@@ -27,8 +27,7 @@ import type { Settings } from "../../config/settings.ts";
 import type { PeerMessages } from "../../health/peer-messages.ts";
 import type { QuorumClock } from "../../health/quorum-clock.ts";
 import type { LocalMetadata } from "../../metadata/local-metadata.ts";
-import { notControllerMessage, refuseAsNotController } from "../../quorum/not-controller.ts";
-import type { Responder } from "../../quorum/responder.ts";
+import { refuseAsNotController, refusedWhenAborted } from "../../quorum/not-controller.ts";
 import type { ControllerMetrics } from "../../reporting/controller-metrics.ts";
 import { clipped } from "../../reporting/event-lines.ts";
 import type { Turn } from "../../requests/request.ts";
@@ -149,21 +148,6 @@ export function* inParts(
     if (done === true) return value;
     if (value.length > 0) pipeline.append({ records: value, atomic: false });
     yield;
-  }
-}
-
-/** Refuses a request whose steps are aborted, because this controller is no longer active. */
-export function* refusedWhenAborted<T>(
-  steps: Steps<T>,
-  responder: Pick<Responder, "refuse">,
-): Steps<T> {
-  let isEnded = false;
-  try {
-    const result = yield* steps;
-    isEnded = true;
-    return result;
-  } finally {
-    if (!isEnded) responder.refuse(ErrorCode.NOT_CONTROLLER, notControllerMessage(-1), true);
   }
 }
 

@@ -7,7 +7,7 @@ import { SERVED_APIS } from "../../../../src/controller/kafka/served-apis.ts";
 import { APIS, type ApiName } from "../../../../src/protocol/apis.ts";
 import type { Schema } from "../../../../src/protocol/schema/schema.ts";
 import type { PartitionAt } from "../../../../src/state/model/metadata-view.ts";
-import { hasMark, isIndexedBy } from "../../../../src/state/table/partition-mark.ts";
+import { hasMark, isIndexedBy } from "../../../../src/state/model/partition-mark.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import { everyMark, markedPartitions } from "../../../support/marked-partitions.ts";
 import { arbitraryMessage } from "../../protocol/arbitrary-message.ts";

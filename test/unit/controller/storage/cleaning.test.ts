@@ -98,7 +98,9 @@ test("creating and deleting topics leaves no rows behind", () => {
   const rowCounts = () => {
     cluster.run(1000);
     return cluster.ids.map((id) =>
-      ["state", "raft_batch", "raft_snapshot_batch"].map((table) => cluster.rowCount(table, id)),
+      ["state", "state_page", "raft_batch", "raft_snapshot_batch"].map((table) =>
+        cluster.rowCount(table, id),
+      ),
     );
   };
   const before = rowCounts();

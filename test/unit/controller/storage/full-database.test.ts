@@ -23,28 +23,17 @@ function largeCluster(properties: Readonly<Record<string, string>> = {}): LargeC
   return cluster;
 }
 
-/** Restarts brokers in turn. Each partition takes a broker back in a batch of its own, which adds a version of its page. */
-function restartBrokers(cluster: LargeCluster, count: number): void {
-  for (let id = 1; id <= count; id++) {
-    for (const wantFence of [true, false]) {
-      cluster.heartbeat(id, { wantFence });
-      cluster.finish();
-    }
-    for (const { topicId, partitionIndex, partition } of [
-      ...cluster.view().partitionsOfBroker(id),
-    ]) {
-      const { leader: brokerId, leaderEpoch, partitionEpoch, replicas } = partition;
-      const partitions = [{ partitionIndex, leaderEpoch, partitionEpoch, newIsr: replicas }];
-      const request = {
-        brokerId,
-        brokerEpoch: cluster.epochOf(brokerId),
-        topics: [{ topicId, partitions }],
-      };
-      expect(cluster.call("alterPartition", request, 2).topics[0]?.partitions[0]?.errorCode).toBe(
-        0,
-      );
-      cluster.finish();
-    }
+/** Adds about 5 MB of history: each batch reassigns one partition in every 100, which adds a version of its page. */
+function reassign(cluster: LargeCluster): void {
+  const { topicId } = cluster.view().topics("", 1)[0]!;
+  for (let batch = 0; batch < 400; batch++) {
+    cluster.append(
+      Array.from({ length: 10 }, (_, i) => {
+        const partitionId = 100 * i + (batch % 100);
+        const replicas = cluster.view().partition(topicId, partitionId)!.replicas.toReversed();
+        return { type: "partitionChange", version: 2, data: { topicId, partitionId, replicas } };
+      }),
+    );
   }
 }
 
@@ -58,10 +47,10 @@ function fill(sql: Sql): void {
 
 const partitionsOf = (cluster: LargeCluster) => [...cluster.view().partitionsOfBroker(1)];
 
-test("a rolling restart and a rebuild do not fill a small database, even without a limit on the history", () => {
+test("reassignments and a rebuild do not fill a small database, even without a limit on the history", () => {
   const cluster = largeCluster({ "quorate.history.records": "-1" });
   cluster.sql.exec("PRAGMA max_page_count = 1000");
-  restartBrokers(cluster, 20);
+  reassign(cluster);
   const before = partitionsOf(cluster);
   cluster.upgrade();
   cluster.finish();
@@ -70,7 +59,7 @@ test("a rolling restart and a rebuild do not fill a small database, even without
 
 test("a start without a free page deletes the history, and keeps the metadata and the log", () => {
   const cluster = largeCluster();
-  restartBrokers(cluster, 20);
+  reassign(cluster);
   const before = partitionsOf(cluster);
   const { usedBytes } = cluster.sql.space();
   expect(cluster.sql.all("SELECT 1 FROM reserve")).toHaveLength(1);

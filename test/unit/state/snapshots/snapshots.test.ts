@@ -159,7 +159,7 @@ test("the rows of a recorded log change only together with STATE_LAYOUT", () => 
       hash.update(key).update(value);
   }
   expect({ layout: STATE_LAYOUT, rows: hash.digest("hex").slice(0, 16) }).toEqual({
-    layout: 8,
-    rows: "64cb2394139bac40",
+    layout: 9,
+    rows: "b768dcde75dd9611",
   });
 });

@@ -1,7 +1,7 @@
 /** After any damage, the state table returns the right result or throws DamageError. */
 
 import fc from "fast-check";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
 import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { DamageError } from "../../../../src/base/damage-error.ts";
 import { MAX_ROW_BYTES } from "../../../../src/base/row-overflow.ts";
@@ -10,29 +10,30 @@ import { SqlVersionedStore } from "../../../../src/state/table/sql-versioned-sto
 import { makeTestFolder } from "../../../harness/kafka/test-folder.ts";
 import { isLongRun } from "../../../layers.ts";
 import { pruneAll } from "../../../support/memory-versioned-store.ts";
-import { runTrial } from "./damaged-table.ts";
+import { runTrial, TREES } from "./damaged-table.ts";
 
 const folder = makeTestFolder("damaged-table");
 afterAll(() => folder.remove());
 
-const RUNS = { numRuns: isLongRun() ? 500 : 15 };
+const RUNS = { numRuns: isLongRun() ? 200 : 6 };
 const value = Uint8Array.of(1);
 
-test.each(["key or offset", "any byte of a row"] as const)(
-  "a flipped bit in %s causes no wrong result, also after further writes",
-  (damage) => {
-    fc.assert(
-      fc.property(fc.noBias(fc.nat()), (seed) => void runTrial(folder.path, damage, seed)),
-      { ...RUNS, endOnFailure: true },
-    );
-  },
-);
+describe.each(TREES)("in the b-tree %s", (tree) => {
+  const forAnySeed = (run: (seed: number) => boolean | undefined) =>
+    fc.assert(fc.property(fc.noBias(fc.nat()), run), { ...RUNS, endOnFailure: true });
 
-test("a flipped bit in the header of a page is found by a scrub, or causes no wrong result", () => {
-  fc.assert(
-    fc.property(fc.noBias(fc.nat()), (seed) => void runTrial(folder.path, "page header", seed)),
-    { ...RUNS, endOnFailure: true },
+  test.each(["key or offset", "any byte of a row"] as const)(
+    "a flipped bit in %s causes no wrong result, also after further writes",
+    (damage) => forAnySeed((seed) => void runTrial(folder.path, damage, seed, tree)),
   );
+
+  test("a flipped bit in the header of a page is found by a scrub, or causes no wrong result", () => {
+    forAnySeed((seed) => void runTrial(folder.path, "page header", seed, tree));
+  });
+
+  test("missing rows are found by a scrub, and cause no wrong result after further writes", () => {
+    forAnySeed((seed) => runTrial(folder.path, "missing rows", seed, tree));
+  });
 });
 
 test.each([121, 715, 1176])(
@@ -44,13 +45,6 @@ test.each([121, 715, 1176])(
 
 test("cells that a damaged count adds to a page escape a scrub, but cause no wrong result", () => {
   expect(runTrial(folder.path, "page header", 948541232)).toBe(false);
-});
-
-test("missing rows are found by a scrub, and cause no wrong result after further writes", () => {
-  fc.assert(
-    fc.property(fc.noBias(fc.nat()), (seed) => runTrial(folder.path, "missing rows", seed)),
-    { ...RUNS, endOnFailure: true },
-  );
 });
 
 function storeWith(...offsets: number[]) {
@@ -77,7 +71,7 @@ test("a topic whose key is damaged does not count as absent, and cannot be writt
   expect(() => store.seek("topic-name/orders", 1)).toThrow(MISSING);
   expect(() => store.putAll(2, [{ key: "topic-name/orders", value }])).toThrow(MISSING);
   discardState(sql);
-  expect(scrubbedParts(new SqlVersionedStore(sql))).toBe(1);
+  expect(scrubbedParts(new SqlVersionedStore(sql))).toBe(2);
 });
 
 test("an older version does not replace a missing one, and is not pruned for it", () => {
@@ -124,7 +118,7 @@ test("a scrub finds a deleted version that has returned", () => {
 test("a scrub divides the versions of one row into parts, and reaches those beyond the end", () => {
   const { sql, store } = storeWith(...Array.from({ length: 600 }, (_, offset) => offset));
   store.lowerEnd(10);
-  expect(scrubbedParts(store)).toBe(5);
+  expect(scrubbedParts(store)).toBe(6);
   sql.exec("UPDATE state SET value = x'03' WHERE offset = 599");
   expect(() => scrubbedParts(store)).toThrow(
     "the value of a row of kind topic-name at offset 599 fails its checksum",
@@ -134,7 +128,7 @@ test("a scrub divides the versions of one row into parts, and reaches those beyo
 test("a part of a scrub reads few large values", () => {
   const { sql, store } = storeWith();
   for (let i = 0; i < 5; i++) store.putAll(i, [{ key: "a", value: new Uint8Array(200_000) }]);
-  expect(scrubbedParts(store)).toBe(3);
+  expect(scrubbedParts(store)).toBe(4);
   sql.exec("UPDATE state SET value = ? WHERE offset = 4", new Uint8Array(200_000).fill(1, -1));
   expect(() => scrubbedParts(store)).toThrow(
     "the value of a row of kind a at offset 4 fails its checksum",

@@ -2,22 +2,15 @@
 
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { WorkBudget } from "../../../../src/base/work-budget.ts";
 import type { NewRecord } from "../../../../src/protocol/metadata-record.ts";
 import type {
   PartitionAt,
   PartitionMark,
   PartitionState,
 } from "../../../../src/state/model/metadata-view.ts";
-import {
-  FIRST_PARTITION,
-  type PartitionPosition,
-} from "../../../../src/state/model/metadata-view.ts";
-import { CountedStore } from "../../../../src/state/table/counted-store.ts";
-import { MetadataReader } from "../../../../src/state/table/metadata-reader.ts";
-import { hasMark } from "../../../../src/state/table/partition-mark.ts";
-import { topicIdsIn } from "../../../../src/state/table/rows/first-pages.ts";
-import { pageOfIndexKey } from "../../../../src/state/table/rows/row-key.ts";
+import { hasMark } from "../../../../src/state/model/partition-mark.ts";
+import { pagesIn } from "../../../../src/state/table/rows/page-list.ts";
+import { pageOf } from "../../../../src/state/table/rows/partition-page.ts";
 import { everyMark, markedPartitions } from "../../../support/marked-partitions.ts";
 import { addTopic, clusterState, uuid } from "../cluster-state.ts";
 import { record, type StateUnderTest } from "../records.ts";
@@ -37,35 +30,16 @@ function scan(state: StateUnderTest, matches: (partition: PartitionState) => boo
   return names(all.filter(({ partition }) => matches(partition)));
 }
 
-/** Searches with windows of one row, and starts a new search at each position that the previous one reports. */
-function* resumedAtEachStep(state: StateUnderTest, mark: PartitionMark): Iterable<PartitionAt> {
-  const store = new CountedStore(state.store, new WorkBudget());
-  store.windowEnd = (range) => state.store.scan(range, state.endOffset, 2)[1]?.key ?? range.end;
-  const view = new MetadataReader(store, state.endOffset);
-  for (let from: PartitionPosition | null = FIRST_PARTITION; from !== null; ) {
-    const search: Iterable<PartitionAt | PartitionPosition> = view.searchMarked(mark, from);
-    from = null;
-    for (const at of search) {
-      if (!("partition" in at)) {
-        from = at;
-        break;
-      }
-      yield at;
-    }
-  }
-}
-
 /** The index returns what a scan returns, and contains no other pages. */
 function expectExact(state: StateUnderTest): void {
   const view = state.view();
   let pages = 0;
   const pagesOf = (found: Iterable<PartitionAt>) =>
-    new Set([...found].map((at) => `${at.topicId}/${at.partitionIndex >> 7}`)).size;
+    new Set([...found].map((at) => `${at.topicId}/${pageOf(at.partitionIndex)}`)).size;
   for (const mark of everyMark(BROKERS)) {
     const matches = (partition: PartitionState) => hasMark(mark, partition);
     expect([mark, names(markedPartitions(view, mark))]).toEqual([mark, scan(state, matches)]);
     pages += pagesOf(markedPartitions(view, mark));
-    expect([mark, names(resumedAtEachStep(state, mark))]).toEqual([mark, scan(state, matches)]);
   }
   for (const id of BROKERS) {
     const matches = ({ replicas, elr }: PartitionState) =>
@@ -88,12 +62,10 @@ function expectExact(state: StateUnderTest): void {
 }
 
 /** The pages that a row of the index contains. */
-function pagesNamed(state: StateUnderTest, key: string): string[] {
-  if (pageOfIndexKey(key).page > 0) return [key];
-  const list = state.store.get(key, state.endOffset)?.value ?? new Uint8Array(0);
-  const topicIds = topicIdsIn(list, key);
+function pagesNamed(state: StateUnderTest, key: string): unknown[] {
+  const pages = pagesIn(state.store.get(key, state.endOffset)!.value);
   // An empty list must not be stored as a row.
-  return topicIds.length === 0 ? [key] : topicIds;
+  return pages.length === 0 ? [key] : pages;
 }
 
 /** One change: its topic and partition, and lists and a leader to choose from. */

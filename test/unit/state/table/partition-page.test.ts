@@ -2,18 +2,20 @@
 
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { type Uuid, uuidFromBytes } from "../../../../src/base/uuid.ts";
-import { partitionPage } from "../../../../src/state/table/rows/partition-page.ts";
+import { type Uuid, uuidFromBytes, ZERO_UUID } from "../../../../src/base/uuid.ts";
+import { valueAt } from "../../../../src/state/table/rows/growing-rows.ts";
+import { PageRow, pageRow } from "../../../../src/state/table/rows/page-row.ts";
+import { PARTITIONS_PER_PAGE } from "../../../../src/state/table/rows/partition-page.ts";
 
 const brokerId = fc.integer({ min: 0, max: 2 ** 31 - 1 });
-const ids = fc.array(brokerId, { maxLength: 4 });
+const ids = fc.array(brokerId, { maxLength: 9 });
 const directory = fc
   .uint8Array({ minLength: 16, maxLength: 16 })
   .map((bytes): Uuid => uuidFromBytes(bytes));
 const epoch = fc.integer({ min: 0, max: 2 ** 31 - 1 });
 const partition = fc
   .record({
-    placed: fc.array(fc.tuple(brokerId, directory), { maxLength: 4 }),
+    placed: fc.array(fc.tuple(brokerId, directory), { maxLength: 9 }),
     isr: fc.option(ids),
     elr: ids,
     lastKnownElr: ids,
@@ -35,18 +37,42 @@ const topic = fc.record({
 });
 
 it("a partition page decodes to what was encoded, including the topic", () => {
-  const partitions = fc.array(fc.option(partition), { maxLength: 128 });
+  const partitions = fc.array(fc.option(partition), { maxLength: PARTITIONS_PER_PAGE });
   fc.assert(
     fc.property(fc.record({ topic: fc.option(topic), partitions }), (page) => {
-      const read = partitionPage.decode(partitionPage.encode(page));
+      const read = pageRow
+        .decode(PageRow.EMPTY.withPage(ZERO_UUID, page, 0).bytes)
+        .page(ZERO_UUID)!;
       expect({ topic: read.topic, partitions: read.partitions }).toEqual(page);
     }),
   );
 });
 
-it("a partition page takes 12 bytes for a healthy partition with three replicas", () => {
+it("a page with appended changes has the partitions of each offset, and the newest ones after a merge", () => {
+  const partitions = fc.array(partition, { minLength: 3, maxLength: 3 });
+  const changes = fc.array(fc.tuple(fc.nat(2), partition));
+  fc.assert(
+    fc.property(partitions, changes, fc.constantFrom(0, 1e12), (first, changed, start) => {
+      let row = PageRow.EMPTY.withPage(ZERO_UUID, { topic: null, partitions: first }, start);
+      const history = [first];
+      for (const [position, state] of changed) {
+        const { replicas, directories } = first[position]!;
+        const after = { ...state, replicas, directories };
+        row = row.withChanges(ZERO_UUID, new Map([[position, after]]), start + history.length);
+        history.push(history.at(-1)!.with(position, after));
+      }
+      for (const [i, expected] of history.entries()) {
+        const then = pageRow.decode(valueAt(row.bytes, start + i));
+        for (const page of [then.page(ZERO_UUID)!, then.merged().page(ZERO_UUID)!])
+          expect([page.offset, page.partitions]).toEqual([start + i, expected]);
+      }
+    }),
+  );
+});
+
+it("a partition page takes 14 bytes for a healthy partition with three replicas", () => {
   const directories = [1, 2, 3].map((n) => uuidFromBytes(new Uint8Array(16).fill(n)));
-  const partitions = Array.from({ length: 128 }, () => ({
+  const partitions = Array.from({ length: PARTITIONS_PER_PAGE }, () => ({
     replicas: [1, 2, 3],
     directories,
     isr: [1, 2, 3],
@@ -59,5 +85,8 @@ it("a partition page takes 12 bytes for a healthy partition with three replicas"
     leaderEpoch: 5,
     partitionEpoch: 9,
   }));
-  expect(partitionPage.encode({ topic: null, partitions }).length / 128).toBeLessThan(12);
+  const [whole = 0, shorter = 0] = [partitions, partitions.slice(1)].map(
+    (some) => PageRow.EMPTY.withPage(ZERO_UUID, { topic: null, partitions: some }, 0).bytes.length,
+  );
+  expect(whole - shorter).toBe(14);
 });

@@ -101,18 +101,19 @@ test("RowEdits marks a row as growing only when the batch has appended to its st
     })),
   );
   const edits = new RowEdits(store, 1);
-  edits.grow("added", text, longer);
-  edits.grow("added", text, longer);
+  const grow = (one: string) => edits.grow(one, text, longer(edits.get(one, text)));
+  grow("added");
+  grow("added");
   edits.get("read-and-added", text);
-  edits.grow("read-and-added", text, longer);
-  edits.grow("replaced", text, longer);
+  grow("read-and-added");
+  grow("replaced");
   edits.set("replaced", text, other);
   edits.set("replaced-before", text, other);
-  edits.grow("replaced-before", text, longer);
+  grow("replaced-before");
   edits.set("anew", text, null);
-  edits.grow("anew", text, longer);
-  edits.grow("new", text, longer);
-  edits.grow("new", text, longer);
+  grow("anew");
+  grow("new");
+  grow("new");
   edits.flush();
   expect([...told].filter(([, grows]) => grows).map(([one]) => one)).toEqual([
     "added",

@@ -72,11 +72,24 @@ test("the table has one version of a row to which seven batches have added topic
   }
   store.requestWrite(14);
   writeAll(store);
-  expect(sql.all("SELECT key, offset FROM state WHERE key LIKE 'page/%'")).toEqual([
+  expect(sql.all("SELECT key, offset FROM state_page WHERE key LIKE 'page/%'")).toEqual([
     { key: "page/AAAAAAAA", offset: 1 },
   ]);
   const found = (at: number) => new MetadataReader(store, at).topicById(idAt(4))?.name;
   expect([found(4), found(5)]).toEqual([undefined, "t4"]);
+});
+
+test("topics get their own rows when another program has given too many of them similar ids", () => {
+  const state = clusterState([]);
+  const topicIds = Array.from({ length: 130 }, (_, seed) => orderedUuid(0, Prng.fromNumber(seed)));
+  for (const topicId of topicIds) {
+    addTopic(state, { name: topicId, topicId }, { replicas: [1, 2] });
+    state.apply(record("partitionChange", { topicId, partitionId: 0, leader: 2 }, 2));
+  }
+  expect(pageKeys(state)).toHaveLength(4);
+  expect(topicIds.filter((topicId) => state.view().partition(topicId, 0)?.leader !== 2)).toEqual(
+    [],
+  );
 });
 
 const anyStep = fc.record({

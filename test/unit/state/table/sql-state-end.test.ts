@@ -40,11 +40,14 @@ test.each([
   expect(() => opened(sql)).toThrow(new DamageError("state", detail));
 });
 
-test.each(["state", "state_end"])("a state without the table %s can be discarded", (table) => {
-  const sql = filled();
-  sql.exec(`DROP TABLE ${table}`);
-  expect(() => opened(sql)).toThrow(new DamageError("state", "a table is missing"));
-  discardState(sql);
-  expect(opened(sql)).toEqual({ ...EMPTY, wasOutdated: true });
-  expect(opened(sql)).toEqual({ ...EMPTY, wasOutdated: false });
-});
+test.each(["state", "state_page", "state_end"])(
+  "a state without the table %s can be discarded",
+  (table) => {
+    const sql = filled();
+    sql.exec(`DROP TABLE ${table}`);
+    expect(() => opened(sql)).toThrow(new DamageError("state", "a table is missing"));
+    discardState(sql);
+    expect(opened(sql)).toEqual({ ...EMPTY, wasOutdated: true });
+    expect(opened(sql)).toEqual({ ...EMPTY, wasOutdated: false });
+  },
+);

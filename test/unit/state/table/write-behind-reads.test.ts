@@ -101,7 +101,8 @@ test("WriteBehindStore reads a row, and a range without rows, once from the tabl
   const configs = (name: string) => store.scan({ start: `${name}/`, end: `${name}0` }, 1, 9);
   expect(cost(() => store.getAll(["a", "p"], 1))).toBe(1);
   expect(cost(() => store.get("a", 1))).toBe(0);
-  expect(cost(() => configs("d"))).toBe(2);
+  // The scan, and the next key of each table.
+  expect(cost(() => configs("d"))).toBe(3);
   expect(cost(() => configs("m"))).toBe(0);
   expect(cost(() => store.get("q", 1))).toBe(1);
   expect(cost(() => store.get("r", 1))).toBe(0);

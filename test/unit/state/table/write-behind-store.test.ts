@@ -4,12 +4,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import type { SqlValue } from "../../../../src/base/sql.ts";
-import {
-  appendTopics,
-  removeTopics,
-  topicIdsIn,
-} from "../../../../src/state/table/rows/first-pages.ts";
-import { PageIndexes, RowKeys } from "../../../../src/state/table/rows/row-key.ts";
+import { pagesIn, withEntries } from "../../../../src/state/table/rows/page-list.ts";
+import { PAGES_END, PageIndexes, RowKeys } from "../../../../src/state/table/rows/row-key.ts";
 import { SqlVersionedStore } from "../../../../src/state/table/sql-versioned-store.ts";
 import type { NewRow, VersionedStore } from "../../../../src/state/table/versioned-store.ts";
 import {
@@ -20,7 +16,7 @@ import { MemoryVersionedStore } from "../../../support/memory-versioned-store.ts
 import { writeAll } from "./write-all.ts";
 
 const TOPICS = Array.from({ length: 5 }, (_, i) => `AAAAAAB${i}AAAAAAAAAAAAAA`);
-const LIST = RowKeys.firstPages(PageIndexes.ofBroker(1), "AAAAAAB");
+const LIST = RowKeys.pageList(PageIndexes.ofBroker(1), PAGES_END);
 const KEYS = ["a", "a/0", "a/1", "a/10", "a0", "b/%2F", "b/x"];
 const EVERY_KEY = [...KEYS, LIST];
 const key = fc.constantFrom(...KEYS);
@@ -49,7 +45,10 @@ const step = fc.oneof(
       back: fc.nat({ max: 2 }),
     }),
   },
-  { weight: 2, arbitrary: fc.record({ what: fc.constant("scan" as const), key }) },
+  {
+    weight: 2,
+    arbitrary: fc.record({ what: fc.constant("scan" as const), key, limit: fc.constantFrom(1, 9) }),
+  },
   { weight: 2, arbitrary: fc.record({ what: fc.constant("commit" as const) }) },
   { weight: 4, arbitrary: fc.record({ what: fc.constant("write" as const) }) },
   { weight: 1, arbitrary: fc.record({ what: fc.constant("crash" as const) }) },
@@ -76,15 +75,21 @@ function reopened(sql: NodeSql, log: Log, held: BufferLimits): WriteBehindStore 
   return store;
 }
 
-/** A list of first pages to which missing topics are added, and from which present ones are removed. */
+function withTopic(list: Uint8Array | null, topicId: string, offset: number): Uint8Array {
+  return withEntries(list, [{ topicId, page: 0 }], offset);
+}
+
+/** A list to which missing topics are appended, and which is written again without present ones. */
 function listed(store: VersionedStore, offset: number, topicIds: readonly string[]): NewRow {
   let value = store.get(LIST, offset)?.value ?? null;
   let grows = value !== null;
   for (const topicId of topicIds) {
-    if (value !== null && topicIdsIn(value, LIST).includes(topicId)) {
-      value = removeTopics(value, [topicId]);
+    const pages = value === null ? [] : pagesIn(value);
+    const others = pages.filter((at) => at.topicId !== topicId);
+    if (others.length < pages.length) {
+      value = others.length === 0 ? null : withEntries(null, others, offset);
       grows = false;
-    } else value = appendTopics(value, [topicId], offset);
+    } else value = withTopic(value, topicId, offset);
   }
   return { key: LIST, value, grows };
 }
@@ -114,9 +119,11 @@ test("WriteBehindStore returns the same rows as an unbuffered store at every off
           const at = newest - back;
           expect(store.getAll(keys, at)).toEqual(model.getAll(keys, at));
         } else if (taken.what === "scan") {
-          for (const end of ["b0", `${taken.key}~`]) {
+          for (const end of ["b0", "c", `${taken.key}~`]) {
             const range = { start: taken.key, end };
-            expect(store.scan(range, newest, 9)).toEqual(model.scan(range, newest, 9));
+            expect(store.scan(range, newest, taken.limit)).toEqual(
+              model.scan(range, newest, taken.limit),
+            );
           }
         } else if (taken.what === "commit") {
           store.onCommit(log.length);
@@ -149,7 +156,9 @@ test("WriteBehindStore stores a growing list as one row, and returns its value a
   const store = new WriteBehindStore(table, { rows: 100, bytes: 10_000, records: 1 });
   const model = new MemoryVersionedStore();
   const offsets = () =>
-    sql.all("SELECT offset FROM state WHERE key > '' ORDER BY offset").map((row) => row.offset);
+    sql
+      .all("SELECT offset FROM state_page WHERE key > '' ORDER BY offset")
+      .map((row) => row.offset);
   const put = (offset: number, ...topicIds: string[]) => {
     const row = listed(model, offset, topicIds);
     store.putAll(offset, [row]);
@@ -162,6 +171,7 @@ test("WriteBehindStore stores a growing list as one row, and returns its value a
   const [a = "", b = "", c = "", d = "", e = ""] = TOPICS;
   put(0, a);
   put(2, b, c);
+  write();
   put(4, d);
   write();
   expect(offsets()).toEqual([0]);
@@ -182,7 +192,7 @@ test("WriteBehindStore stores a growing list as one row, and returns its value a
 
 test("WriteBehindStore treats a list that is written twice at one offset as growing only if both writes append", () => {
   const [a = "", b = "", c = ""] = TOPICS;
-  const first = appendTopics(null, [a], 0);
+  const first = withTopic(null, a, 0);
   for (const [once, twice] of [
     [true, false],
     [false, true],
@@ -191,8 +201,11 @@ test("WriteBehindStore treats a list that is written twice at one offset as grow
     const limits = { rows: 99, bytes: 9999, records: 1 };
     const store = new WriteBehindStore(new SqlVersionedStore(sql), limits);
     store.putAll(0, [{ key: LIST, value: first }]);
-    store.putAll(3, [{ key: LIST, value: appendTopics(null, [b], 3), grows: once === true }]);
-    store.putAll(3, [{ key: LIST, value: appendTopics(null, [c], 3), grows: twice === true }]);
+    const second = withTopic(once ? first : null, b, 3);
+    store.putAll(3, [{ key: LIST, value: second, grows: once === true }]);
+    store.putAll(3, [
+      { key: LIST, value: withTopic(twice ? second : null, c, 3), grows: twice === true },
+    ]);
     writeAll(store);
     expect(store.replayFrom).toBe(4);
     expect(store.get(LIST, 2)).toEqual({ key: LIST, offset: 0, value: first });
@@ -253,7 +266,7 @@ test("WriteBehindStore truncates uncommitted records without reading the table",
       super.exec(statement, ...params);
     }
   }
-  const limits = { rows: 1, bytes: 9999, records: 1 };
+  const limits = { rows: 2, bytes: 9999, records: 1 };
   const store = new WriteBehindStore(new SqlVersionedStore(new ListingSql()), limits);
   const value = Uint8Array.of(1);
   for (const offset of [0, 1, 2]) store.putAll(offset, [{ key: "a", value }]);
@@ -279,7 +292,7 @@ test("WriteBehindStore writes uncommitted rows when they need too much memory", 
     while (store.isWriteDue) store.writeDue();
     largest = Math.max(largest, offset + 1 - store.replayFrom);
   }
-  expect(largest).toBe(15);
+  expect(largest).toBe(2);
 });
 
 test("WriteBehindStore advances the stored end offset for batches without rows", () => {
@@ -317,11 +330,11 @@ test("WriteBehindStore limits the records to replay after a restart, however few
   let longest = 0;
   // The partitions of large topics: many records that change few rows.
   for (const records of [100, 2001, 900, 130, 2001, 512, 513]) {
-    endOffset += records;
+    endOffset += 64 * records;
     store.onCommit(endOffset);
     store.putAll(endOffset - 1, [{ key: "a", value }]);
     while (store.isFull) store.writeDue();
     longest = Math.max(longest, endOffset - new SqlVersionedStore(sql).endOffset);
   }
-  expect(longest).toBe(1030);
+  expect(longest).toBe(64 * 1030);
 });

@@ -62,5 +62,5 @@ test("the weight of new partitions includes the existing ones that share their r
   const request = { topics, timeoutMs: 0, validateOnly: false };
   const context = { prng: Prng.fromNumber(1), permissions };
   const { groups } = complete(decideCreatePartitions(request, viewWith(250), context));
-  expect(groups).toEqual([{ recordCount: 2, weight: 1000 }]);
+  expect(groups).toEqual([{ recordCount: 2, weight: 256 }]);
 });

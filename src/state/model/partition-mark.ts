@@ -4,8 +4,8 @@
  */
 
 import { BoundedCache } from "../../base/bounded-cache.ts";
-import { NO_LEADER, type PartitionMark, type PartitionState } from "../model/metadata-view.ts";
-import { awaitsSurvivor } from "../model/survivors.ts";
+import { NO_LEADER, type PartitionMark, type PartitionState } from "./metadata-view.ts";
+import { awaitsSurvivor } from "./survivors.ts";
 
 const electableMarks = new BoundedCache<number, PartitionMark>(1024);
 
@@ -41,6 +41,28 @@ export function isUnderReplicated({
   addingReplicas,
 }: PartitionState): boolean {
   return leader !== NO_LEADER && isr.length < replicas.length - addingReplicas.length;
+}
+
+/** In the order of their stored bits. */
+const MARKS: readonly PartitionMark[] = [
+  "reassigning",
+  "elr",
+  "imbalanced",
+  "under-replicated",
+  "leaderless",
+  "awaiting-survivor",
+];
+
+/** The bit of a mark in `markBitsOf`. The marks `electable-…` share the lowest bit. */
+export function markBit(mark: PartitionMark): number {
+  return 1 << (MARKS.indexOf(mark) + 1);
+}
+
+/** The marks of a partition in seven bits. */
+export function markBitsOf(partition: PartitionState): number {
+  const marks: PartitionMark[] = [];
+  addMarks(marks, partition);
+  return marks.reduce((bits, mark) => bits | markBit(mark), 0);
 }
 
 export function hasMark(mark: PartitionMark, partition: PartitionState): boolean {
