@@ -4,30 +4,26 @@
  * voters checks the other controllers. Without the lock, a retry would find no stored response then, and be executed as well.
  */
 
-import { SeededMap } from "../../base/seeded-keys.ts";
 import type { Scheduler } from "../scheduling/scheduler.ts";
 import type { Task } from "../scheduling/task-queue.ts";
 import type { Request } from "./request.ts";
+import { WaitingLines } from "./waiting-lines.ts";
 
 export class KeyLocks {
-  readonly #scheduler: Pick<Scheduler, "enqueue">;
-  /** The tasks that need each lock, in the order of their first turns. The first one holds it. */
-  readonly #tasks = new SeededMap<string, Task[]>();
+  /** By lock. The first task of a line holds it. */
+  readonly #lines: WaitingLines;
   readonly #lockOf = new Map<Request, string>();
 
   constructor(scheduler: Pick<Scheduler, "enqueue">) {
-    this.#scheduler = scheduler;
+    this.#lines = new WaitingLines(scheduler);
   }
 
   /** Returns false if the request must wait. Its task then gets another turn when the earlier requests have their responses. */
   acquire(request: Request, principal: string, task: Task): boolean {
     if (request.idempotencyKey === undefined || this.#lockOf.has(request)) return true;
     const lock = JSON.stringify([principal, request.idempotencyKey]);
-    const tasks = this.#tasks.get(lock) ?? [];
-    tasks.push(task);
-    this.#tasks.set(lock, tasks);
     this.#lockOf.set(request, lock);
-    return tasks.length === 1;
+    return this.#lines.join(lock, task);
   }
 
   /** To be called when the response to a request is sent. */
@@ -35,10 +31,6 @@ export class KeyLocks {
     const lock = this.#lockOf.get(request);
     if (lock === undefined) return;
     this.#lockOf.delete(request);
-    const tasks = this.#tasks.get(lock) ?? [];
-    tasks.shift();
-    const [next] = tasks;
-    if (next === undefined) this.#tasks.delete(lock);
-    else this.#scheduler.enqueue(next);
+    this.#lines.advance(lock);
   }
 }

@@ -27,6 +27,7 @@ import { ChangeRate, type RateParts } from "./change-rate.ts";
 import { KeyLocks } from "./key-locks.ts";
 import { type Heartbeat, ownerOfIdentity, type Request } from "./request.ts";
 import { type AuditParts, auditingResponder } from "./request-audit.ts";
+import { WaitingLines } from "./waiting-lines.ts";
 
 interface DispatcherParts extends AuditParts, RateParts {
   readonly replica: Replica;
@@ -62,6 +63,8 @@ export class RequestDispatcher {
   readonly #parts: DispatcherParts;
   readonly #rate: ChangeRate;
   readonly #keyLocks: KeyLocks;
+  /** By owner: a request that counts totals, and the later ones, which must keep the order of their connection. */
+  readonly #behindCount: WaitingLines;
   readonly #smallRequests: MemoryPool;
   readonly #largeRequests: MemoryPool;
   /** The number of queued heartbeats, by `heartbeatKey`. */
@@ -71,6 +74,7 @@ export class RequestDispatcher {
     this.#parts = parts;
     this.#rate = new ChangeRate(parts);
     this.#keyLocks = new KeyLocks(parts.scheduler);
+    this.#behindCount = new WaitingLines(parts.scheduler);
     this.#smallRequests = new MemoryPool(parts.memory.share("smallRequestBytes"));
     this.#largeRequests = new MemoryPool(parts.memory.share("largeRequestBytes"));
   }
@@ -133,8 +137,8 @@ export class RequestDispatcher {
         return;
       }
       const isRepeated = queued.hasAwaitedKey || rate.wasDelayed(queued);
-      if (!isRepeated && NEEDS_TOTALS.has(request.name) && this.#countAhead())
-        yield* refusedWhenAborted(this.#countingTotals(queued), request.responder);
+      isDelayed = !isRepeated && !(yield* this.#awaitingTotals(queued));
+      if (isDelayed) return;
       const caller = this.#authenticate(request, isRepeated);
       if (caller === null) return;
       // Before the rate: a change that waits for its key must not hold up the delayed change that has the key.
@@ -152,6 +156,21 @@ export class RequestDispatcher {
     } finally {
       if (!isDelayed) this.#release(queued);
     }
+  }
+
+  /** Counts the totals that a request needs. Returns false if it has to wait for an earlier request, and gets another turn. */
+  *#awaitingTotals(queued: Queued): Steps<boolean> {
+    const { request, owner, lane } = queued;
+    if (lane !== "client" || request.isEssential) return true;
+    const mustCount = NEEDS_TOTALS.has(request.name) && this.#countAhead();
+    if (!mustCount && !this.#behindCount.has(owner)) return true;
+    if (!this.#behindCount.join(owner, queued)) return false;
+    try {
+      if (mustCount) yield* refusedWhenAborted(this.#countingTotals(queued), request.responder);
+    } finally {
+      this.#behindCount.advance(owner);
+    }
+    return true;
   }
 
   /** The first count after an election takes seconds in a large cluster. Inside a decision it would delay the fencing of brokers. */

@@ -35,8 +35,8 @@ export class StorageTasks {
   readonly #storm: ChangeStorm;
   readonly generator: SnapshotGenerator;
   readonly snapshots: Snapshots;
-  /** Since when the cleaner has something to delete; null while it has nothing. */
-  #expiredMs: number | null = null;
+  /** Since when the cleaner waits for the end of a storm; null while it does not. */
+  #postponedMs: number | null = null;
   #nextSliceMs = 0;
   /** The end of the log at the last slice of a snapshot. */
   #sliceEndOffset: number;
@@ -81,7 +81,8 @@ export class StorageTasks {
     this.#storm.settle(nowMs);
     this.generator.settle(nowMs);
     this.#cleaner.settle(nowMs);
-    this.#expiredMs = this.#cleaner.hasWork ? Math.min(this.#expiredMs ?? nowMs, nowMs) : null;
+    const isPostponed = this.#cleaner.hasWork && this.#storm.endMs !== null;
+    this.#postponedMs = isPostponed ? Math.min(this.#postponedMs ?? nowMs, nowMs) : null;
     this.#parts.verification.settle(nowMs);
     for (const { endOffset, epoch, sizeBytes, reason, deletion } of this.snapshots.takeChanged()) {
       const fields = { endOffset, epoch, sizeBytes, reason: deletion?.reason ?? reason };
@@ -130,8 +131,8 @@ export class StorageTasks {
 
   #deletionDeadlineMs(): number {
     if (!this.#cleaner.hasWork) return Number.POSITIVE_INFINITY;
-    if (this.#storm.endMs === null || this.#expiredMs === null || this.#cleaner.isUrgent) return 0;
-    return this.#expiredMs + MAX_CLEANING_DELAY_MS;
+    if (this.#postponedMs === null || this.#cleaner.isUrgent) return 0;
+    return this.#postponedMs + MAX_CLEANING_DELAY_MS;
   }
 
   #snapshotDeadlineMs(): number {

@@ -258,6 +258,21 @@ test("WriteBehindStore ignores the rows of an unfinished write after a crash, an
   expect([stored(), restarted.replayFrom]).toEqual([["a", "b", "c", "d"], 1]);
 });
 
+test("WriteBehindStore bounds the replay while it deletes an unfinished write, and the memory of uncommitted rows", () => {
+  const limits = { rows: 4, bytes: 9999, records: 99 };
+  const open = (sql: NodeSql) => new WriteBehindStore(new SqlVersionedStore(sql), limits);
+  const rows = ["a", "b", "c", "d"].map((key) => ({ key, value: Uint8Array.of(1) }));
+  const sql = new NodeSql();
+  const store = open(sql);
+  store.putAll(0, rows);
+  store.limitMemory(store.memoryBytes / 2);
+  expect(store.isFull).toBe(true);
+  store.writeDue();
+  const restarted = open(sql);
+  restarted.putAll(1000, []);
+  expect(restarted.isFull).toBe(true);
+});
+
 test("WriteBehindStore truncates uncommitted records without reading the table", () => {
   const statements: string[] = [];
   class ListingSql extends NodeSql {
