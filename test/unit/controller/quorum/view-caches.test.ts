@@ -65,5 +65,9 @@ test.each(Object.keys(WRITES))("a write outdates only its own cache: %s", (writt
     });
   }
   expect(uncachedAfter(record("noOp", {}))).toEqual(Object.keys(reads));
-  expect(uncachedAfter(WRITES[written]!)).toEqual(written === "nothing" ? [] : [written]);
+  // A new view reads a changed broker at once, and keeps the others.
+  const isKept = written === "nothing" || written === "brokers";
+  expect(uncachedAfter(WRITES[written]!)).toEqual(isKept ? [] : [written]);
+  const { reader } = log.view(log.endOffset - 1, view);
+  expect(reader.brokers()).toHaveLength(written === "brokers" ? 1 : 0);
 });
