@@ -254,7 +254,11 @@ function losePower(world: World, first: Broker): void {
   const offset = world.committedEndOffset;
   const isAbandoned = world.network.below(2) === 0;
   for (const broker of world.brokers) broker.crash(false);
-  pass(world, SESSION_END_MS + (isAbandoned ? HOLD_MS : 0));
+  const { leader } = world;
+  const silentMs = SESSION_END_MS + (isAbandoned ? HOLD_MS : 0);
+  pass(world, silentMs);
+  // A leader can hand over by itself. Its successor begins the sessions and the hold again.
+  if (world.leader !== leader) pass(world, silentMs);
   if (!isAbandoned) first.start();
   pass(world, 2 * EARLY_MS);
   const fenced = fencedSince(world, offset);

@@ -90,6 +90,17 @@ test("a second change with the same idempotency key before the response expires 
   ]);
 });
 
+test("a response may be stored again with another expiration, but only with its origin", () => {
+  const again = (offset: bigint) => {
+    const { type, data } = answer("k", 1800);
+    return { type, version: 1, data: { ...data, offset, epoch: 1 } } as NewRecord;
+  };
+  commit(1500, again(1n));
+  expect(broken(() => commit(1500, again(2n)))[1]).toBe(
+    "another response is stored again for key k",
+  );
+});
+
 test("a stored response to DeleteTopics in a batch without a change is reported", () => {
   expect(broken(() => commit(1500, forget(1500), answer("l", 2000)))).toEqual([
     "idempotency",

@@ -40,7 +40,8 @@ export class Idempotency implements Invariant {
     const { baseOffset, timestampMs, records } = entry;
     const isChange = records.some(({ type }) => !IDEMPOTENCY_RECORDS.includes(type));
     for (const { type, data } of records) {
-      if (type === "rememberedAnswer") {
+      if (type === "rememberedAnswer" && data.offset > 0n && !isChange) this.#redate(data);
+      else if (type === "rememberedAnswer") {
         if (!isChange && ALWAYS_CHANGING.includes(data.apiKey))
           this.#fail(`the response for key ${data.key} at offset ${baseOffset} has no change`);
         this.#remember(data, entry);
@@ -74,7 +75,7 @@ export class Idempotency implements Invariant {
   }
 
   #remember(data: Remembered, { lastOffset, epoch, timestampMs: atMs }: Place): void {
-    const { principal, key, fingerprint, apiKey, apiVersion, answer, expirationTimestamp } = data;
+    const { principal, key, fingerprint, expirationTimestamp } = data;
     const succeededAt = this.#unstoredSuccesses.get(nameOf(key, fingerprint));
     if (succeededAt !== undefined) {
       this.#fail(
@@ -87,11 +88,22 @@ export class Idempotency implements Invariant {
       this.#fail(`a second change with key ${key} at ${atMs} ms, before ${standsUntilMs} ms`);
     }
     this.#expirationMs.set(place, Number(expirationTimestamp));
+    this.#answers.set(nameOf(key, fingerprint), this.#textOf(data, lastOffset, epoch));
+  }
+
+  /** After a clock that was ahead, a leader stores a response again with its origin. Only the expiration may differ. */
+  #redate(data: Remembered): void {
+    const { principal, key, fingerprint, offset, epoch, expirationTimestamp } = data;
+    if (this.#answers.get(nameOf(key, fingerprint)) !== this.#textOf(data, Number(offset), epoch))
+      this.#fail(`another response is stored again for key ${key}`);
+    this.#expirationMs.set(`${principal} ${key}`, Number(expirationTimestamp));
+  }
+
+  #textOf({ key, apiKey, apiVersion, answer }: Remembered, offset: number, epoch: number): string {
     const api = API_BY_KEY.get(apiKey);
     if (api === undefined)
       this.#fail(`the response for key ${key} has the unknown API key ${apiKey}`);
-    const text = responseText(decode(api.response, apiVersion, answer), lastOffset, epoch);
-    this.#answers.set(nameOf(key, fingerprint), text);
+    return responseText(decode(api.response, apiVersion, answer), offset, epoch);
   }
 
   #forget(throughMs: number, most: number): void {
