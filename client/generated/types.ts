@@ -2917,7 +2917,7 @@ export interface SendHeartbeatRequest {
          * The position of the previous response with the same filter, or the offset of a copy.
          * Without one, the events begin with an image.
          */
-        readonly position?: string | null | undefined;
+        readonly position: string | null;
         /** The ms to wait for a change. Use the interval of the heartbeats. Default: 2000. */
         readonly wait_ms?: number | undefined;
       }

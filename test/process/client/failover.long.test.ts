@@ -11,7 +11,7 @@ import { Quorate } from "../../harness/quorate.ts";
 let quorate: Quorate;
 
 beforeAll(async () => {
-  quorate = await Quorate.start();
+  quorate = await Quorate.start({ properties: { "broker.session.timeout.ms": "600000" } });
   const { brokers } = quorate.client();
   const listeners = [{ name: "PLAINTEXT", host: "127.0.0.1", port: 9092 }];
   const { value, offset } = await brokers.register({ broker_id: 101, listeners });

@@ -178,7 +178,7 @@ test("a second heartbeat before the response closes the socket", async () => {
 
 test("responses count as unsent until the client confirms them", async () => {
   await createTopic("image", 100, 500);
-  const request = { ...heartbeat, updates: { wait_ms: 5000 } };
+  const request = { ...heartbeat, updates: { position: null, wait_ms: 5000 } };
   const count = (1.2 * MEMORY.unsentResponseBytes) / SIZE.smallWatchPartBytes;
   const { send, closed } = await connect();
   for (let sent = 0; sent < count; sent++)

@@ -32,7 +32,7 @@ test.each([1, 3])(
         .toBe(want_fence);
     };
 
-    const names = Array.from({ length: 6 }, (_, i) => `topic-${i}`);
+    const names = Array.from({ length: 12 }, (_, i) => `topic-${10 + i}`);
     for (const topic_name of names) {
       for (let i = 0; i < 60; i++) await setFenced(i % 2 === 0);
       await client.topics.create({ topic_name });

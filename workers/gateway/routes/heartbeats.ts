@@ -53,7 +53,7 @@ const heartbeatBody = fields({
   updates: v.optional(
     v.pipe(
       fields({
-        position: v.optional(v.nullable(watchPosition)),
+        position: v.nullable(watchPosition),
         wait_ms: v.optional(
           v.pipe(
             integer(0, MAX_WAIT_MS),
