@@ -77,6 +77,9 @@ export function withLists(example: Example): unknown {
       features: [{ name: "f", min_version: 0, max_version: 1 }],
     };
   }
+  if (example.operationId === "sendHeartbeat") {
+    return { ...(example.body as object), updates: { position: null } };
+  }
   if (example.operationId === "createTopic") {
     return { ...(example.body as object), configs: [{ name: "retention.ms", value: "1" }] };
   }
