@@ -25,29 +25,29 @@ export class CallDispatcher {
       ? (response) => send({ ...response, ...node.faults.report })
       : send;
     node.metrics.countApiCall(request.kind);
-    const parts = node.parts();
+    const state = node.state();
     if (entry.servedBy === "node") entry.execute(node, request, reply, nowMs);
-    else if (parts !== null) this.#onQuorumCall(parts, request, reply, nowMs);
-    else if (node.opened() === null) reply({ kind: "not-controller", leaderId: -1, epoch: 0 });
+    else if (state.kind === "open") this.#onQuorumCall(state.parts, request, reply, nowMs);
+    else if (state.kind === "recovering") reply({ kind: "not-controller", leaderId: -1, epoch: 0 });
     else reply({ kind: "not-formatted" });
   }
 
   #onQuorumCall(parts: ControllerParts, request: ApiRequest, send: Reply, nowMs: number): void {
-    const { replica, following, scheduler, reads, leadership } = parts;
+    const { replica, readSource } = parts;
     // Apply overdue timeouts first: this process may have been suspended, and its role may be out of date.
     const isDue = nowMs > this.#lastDeadlineCheckMs && replica.nextDeadlineMs() <= nowMs;
     if (isDue) replica.onDeadline(nowMs);
     this.#lastDeadlineCheckMs = nowMs;
     const entry = callEntryOf(request);
     const needsLeader = entry.servedBy === "leader";
-    const refusal = following?.refusalOf(request, needsLeader, scheduler.nowMs) ?? null;
+    const refusal = readSource.refusalOf(request, needsLeader);
     if (refusal !== null) {
       send(refusal);
       return;
     }
-    const reply = following?.withStaleness<ApiReply>(request, send) ?? send;
-    if (entry.servedBy !== "member" && !reads.isServing) reply(notControllerReply(replica));
-    else if (needsLeader && !leadership.isActive) replyForApacheLeader(parts, request, reply);
+    const reply = readSource.withStaleness<ApiReply>(request, send);
+    if (entry.servedBy !== "member" && !readSource.isServing) reply(notControllerReply(replica));
+    else if (needsLeader && !readSource.isLeader) replyForApacheLeader(parts, request, reply);
     else entry.execute(parts, request, reply, nowMs);
   }
 }

@@ -1,15 +1,12 @@
-/** Creates the parts of a formatted controller and connects them. Each part declares which of the others it uses. */
+/**
+ * Creates the parts of an open node and connects them. Each part declares which of the others it
+ * uses. This file is only wiring: `part-order.ts` says when the parts act.
+ */
 
 import type { Damage } from "../base/damage-error.ts";
-import type { Prng } from "../base/prng.ts";
-import type { WorkBudget } from "../base/work-budget.ts";
-import type { MemoryBudget } from "../limits/memory-budget.ts";
-import { ObserverGuard } from "../raft/progress/observer-guard.ts";
-import { Replica } from "../raft/replica.ts";
 import { Snapshots } from "../raft/storage/snapshots.ts";
 import { ListenerChecks } from "../state/brokers/listener-checks.ts";
 import { TokenHmacs } from "../state/credentials/token-hmacs.ts";
-import { KRAFT_VERSION } from "../state/features/features.ts";
 import type { NodeConfig } from "../state/model/metadata-view.ts";
 import { CountedStore } from "../state/table/counted-store.ts";
 import { ActiveController } from "./active/active-controller.ts";
@@ -17,16 +14,14 @@ import { Leadership } from "./active/leadership.ts";
 import type { FormatDocument } from "./api/format-document.ts";
 import { ApiAuthentication } from "./authorization/api-authentication.ts";
 import { Callers } from "./authorization/callers.ts";
-import type { ControllerConfig } from "./config/controller-config.ts";
 import { membershipOf } from "./config/membership.ts";
 import type { Settings } from "./config/settings.ts";
+import { createReplica, type ReplicaStart } from "./create-replica.ts";
 import { ApacheLeader } from "./following/apache-leader.ts";
 import { Following } from "./following/following.ts";
+import { ReadSource } from "./following/read-source.ts";
 import { BrokerWatch } from "./health/broker-watch.ts";
-import type { CloneWatch } from "./health/clone-watch.ts";
 import { ConfigWatch } from "./health/config-watch.ts";
-import type { Faults } from "./health/faults.ts";
-import type { PeerMessages } from "./health/peer-messages.ts";
 import { watchProperties } from "./health/property-watch.ts";
 import { QuorumClock } from "./health/quorum-clock.ts";
 import { RecordWatch } from "./health/record-watch.ts";
@@ -37,197 +32,187 @@ import { OwnMembership } from "./membership/own-membership.ts";
 import { ApplyingLog } from "./metadata/applying-log.ts";
 import { IdleRuns } from "./metadata/idle-runs.ts";
 import { LocalMetadata } from "./metadata/local-metadata.ts";
+import type { NodeContext } from "./node-context.ts";
 import type { NodeStores } from "./node-stores.ts";
 import { ElectionHistory } from "./quorum/election-history.ts";
 import { isHosted } from "./quorum/hosted-quorum.ts";
 import { AuditLog } from "./reporting/audit-log.ts";
-import type { ControllerMetrics } from "./reporting/controller-metrics.ts";
 import { DenialLog } from "./reporting/denial-log.ts";
-import type { EventLog } from "./reporting/event-log.ts";
 import { RequestDispatcher } from "./requests/request-dispatcher.ts";
-import type { QuorumOrigin } from "./restore/generation.ts";
 import { Scheduler } from "./scheduling/scheduler.ts";
 import { StorageTasks } from "./storage/storage-tasks.ts";
 import { Verification } from "./verification/verification.ts";
 
-export interface BuildOptions {
-  readonly controllerId: number;
-  readonly prng: Prng;
-  readonly config: ControllerConfig;
-  readonly metrics: ControllerMetrics;
-  readonly budget: WorkBudget;
-  readonly memory: MemoryBudget;
-  /** See `NodeOptions`. */
-  readonly observerPartBytes?: (() => number) | undefined;
-  /** See `NodeOptions`. */
-  readonly checksListeners: boolean;
-  readonly events: EventLog;
-  readonly faults: Faults;
-  readonly peerMessages: PeerMessages;
-  readonly clones: CloneWatch;
-  /** See `PeerWatch.isReplaced`. */
-  readonly isReplaced: (nowMs: number) => boolean;
+/** The circumstances in which a node opens. */
+export interface Opening extends ReplicaStart {
   /** Damage that is not repaired yet. */
   readonly damage: Damage | null;
-  /** False for a controller that was just formatted. */
-  readonly isRestart: boolean;
-  /** See `NodeOptions`. */
-  readonly isStorageComplete?: boolean | undefined;
-  readonly origin: QuorumOrigin;
-  readonly nowMs: number;
 }
 
 /** Only the node and tests depend on all parts. */
 export type ControllerParts = ReturnType<typeof createParts>;
 
-export function createParts(stores: NodeStores, document: FormatDocument, options: BuildOptions) {
-  const { controllerId, prng, config, metrics, budget, events, nowMs } = options;
-  const secretKey = config.delegationTokenSecretKey;
-  const tokenHmacs = secretKey === null ? null : new TokenHmacs(secretKey);
-  const membership = membershipOf(controllerId, document, config.properties);
-  const settings: Settings = { controllerId, document, membership, config, tokenHmacs };
+/** Can throw a DamageError. */
+export function createParts(
+  stores: NodeStores,
+  document: FormatDocument,
+  context: NodeContext,
+  opening: Opening,
+) {
+  const core = createCore(stores, settingsOf(document, context), context, opening);
+  const requests = createRequestParts(core);
+  const upkeep = createUpkeepParts(core, stores, opening);
+  return { ...core, ...requests, ...upkeep };
+}
+
+type Core = ReturnType<typeof createCore>;
+
+/** The log, the state, Raft and the active controller: all other parts build on these. */
+function createCore(
+  stores: NodeStores,
+  settings: Settings,
+  context: NodeContext,
+  opening: Opening,
+) {
+  const { controllerId, document, config } = settings;
+  const { budget, events, faults, peerMessages } = context;
+  const { apachePeers } = peerMessages;
+  const { nowMs } = opening;
+
   const state = new CountedStore(stores.state, budget);
   const snapshots = new Snapshots(stores.snapshots);
   const node: NodeConfig = {
     nodeId: controllerId,
     properties: config.properties,
     departures: () => leadership.active?.scope.sessions.departures,
-    kraftVersion: () => replica.kraftVersion,
+    kraftVersion: (): number => replica.kraftVersion,
   };
+  const log: ApplyingLog = new ApplyingLog(stores.log, state, {
+    snapshots,
+    node,
+    budget,
+    hasSpanningTransactions: !isHosted(document),
+  });
+
   const isFollower = document.isFollower === true;
-  const { apachePeers } = options.peerMessages;
-  const applying = { snapshots, node, budget, hasSpanningTransactions: !isHosted(document) };
-  const log = new ApplyingLog(stores.log, state, applying);
-  const guard = observerGuard(stores, log, document, options);
-  const clock = new QuorumClock({ ...options, isFollower }, nowMs);
-  const storage = { log, snapshots, guard, clock, elections: stores.elections };
-  const start = { prng, nowMs, ...peerFacts(options), ...startWaits(settings, options) };
-  const replica: Replica = new Replica({ ...replicaSettings(settings), ...storage, ...start });
+  const clock = new QuorumClock({ controllerId, faults, peerMessages, isFollower }, nowMs);
+  const { replica, guard } = createReplica(
+    { settings, stores, log, snapshots, clock },
+    context,
+    opening,
+  );
   const metadata = new LocalMetadata(log, replica);
   apachePeers.update({ settings, replica, metadata }, nowMs);
   clock.setVoters(apachePeers.quorateVoters, nowMs);
+
   const leadership: Leadership = new Leadership(
     { replica, log, events },
-    (electedMs) => new ActiveController({ ...core, listenerChecks }, electedMs),
+    (electedMs) => new ActiveController(core, electedMs),
   );
-  const scheduler = new Scheduler({ budget, log, leadership }, nowMs);
-  const { faults, peerMessages, memory } = options;
-  const logs = { events, faults, denials: new DenialLog(), audit: new AuditLog() };
-  const quorum = { replica, guard, metadata, leadership, scheduler, peerMessages, apachePeers };
-  const listenerChecks = listenerChecksOf(settings, options);
-  const idleRuns = idleRunsOf(settings, stores.log, options);
-  const core = { settings, clock, idleRuns, budget, memory, prng, metrics, ...quorum, ...logs };
+  const core = {
+    settings,
+    prng: context.prng,
+    budget,
+    memory: context.memory,
+    metrics: context.metrics,
+    events,
+    faults,
+    peerMessages,
+    apachePeers,
+    clones: context.clones,
+    state,
+    snapshots,
+    log,
+    clock,
+    replica,
+    guard,
+    metadata,
+    leadership,
+    scheduler: new Scheduler({ budget, log, leadership }, nowMs),
+    listenerChecks: listenerChecksOf(settings, context),
+    idleRuns: new IdleRuns(stores.log, budget, indexesIdleRuns(settings, opening)),
+    elections: new ElectionHistory(),
+    denials: new DenialLog(),
+    audit: new AuditLog(),
+  };
+  return core;
+}
+
+/** The parts that serve the requests of brokers and clients. */
+function createRequestParts(core: Core) {
   const callers = new Callers(core);
   const authentication = new ApiAuthentication({ ...core, callers });
-  const dispatcher = new RequestDispatcher({ ...core, authentication });
-  const verification = new Verification(
-    { ...core, controllerId, intervalMs: config.verifyIntervalMs, stores, state, snapshots },
-    nowMs,
-  );
-  const storageTasks = new StorageTasks(
-    { ...core, ...stores, config: config.snapshots, state, snapshots, verification },
-    nowMs,
-  );
-  const elections = new ElectionHistory();
-  const following = isFollower ? new Following({ ...core, elections }) : null;
-  const parts = {
-    ...core,
-    listenerChecks,
-    following,
-    apacheLeader: new ApacheLeader({ ...core, elections }),
-    log,
-    state,
+  const apacheLeader = new ApacheLeader(core);
+  const following = core.settings.document.isFollower ? new Following(core) : null;
+  const readSource = new ReadSource({ ...core, apacheLeader, following });
+  return {
     callers,
     authentication,
-    dispatcher,
-    storageTasks,
-    elections,
-    verification,
-    clones: options.clones,
+    apacheLeader,
+    readSource,
+    dispatcher: new RequestDispatcher({ ...core, authentication }),
+    reads: new ApiReads({ ...core, authentication, readSource }),
   };
-  watchProperties(parts);
-  serveIdentity(parts);
-  const monitor = () => leadership.active?.brokers;
+}
+
+/** The parts that keep the storage and the membership of this controller in order. */
+function createUpkeepParts(core: Core, stores: NodeStores, { damage, nowMs }: Opening) {
+  const { controllerId, config, document } = core.settings;
+  const verification = new Verification(
+    { ...core, controllerId, stores, intervalMs: config.verifyIntervalMs },
+    nowMs,
+  );
+  // The cleaner works on the stored log, but on the state and the snapshots that the others use.
+  const storageTasks = new StorageTasks(
+    {
+      ...core,
+      ...stores,
+      state: core.state,
+      snapshots: core.snapshots,
+      config: config.snapshots,
+      verification,
+    },
+    nowMs,
+  );
+  watchProperties(core);
+  serveIdentity(core);
   return {
-    ...parts,
-    storageWatch: new StorageWatch(parts, options.damage, nowMs),
-    reads: new ApiReads(parts),
-    recordWatch: new RecordWatch(parts),
-    brokerWatch: new BrokerWatch({ guard, replica, faults, monitor }),
-    configWatch: new ConfigWatch(parts),
-    ownMembership: following ?? new OwnMembership(parts),
+    verification,
+    storageTasks,
+    storageWatch: new StorageWatch(core, damage, nowMs),
+    recordWatch: new RecordWatch({ ...core, storageTasks }),
+    brokerWatch: new BrokerWatch({ ...core, monitor: () => core.leadership.active?.brokers }),
+    configWatch: new ConfigWatch(core),
+    // `quorate follow` does not belong to the quorum.
+    ownMembership: document.isFollower ? null : new OwnMembership(core),
+  };
+}
+
+function settingsOf(document: FormatDocument, { controllerId, config }: NodeContext): Settings {
+  const secretKey = config.delegationTokenSecretKey;
+  return {
+    controllerId,
+    document,
+    config,
+    membership: membershipOf(controllerId, document, config.properties),
+    tokenHmacs: secretKey === null ? null : new TokenHmacs(secretKey),
   };
 }
 
 /** `quorate follow` never becomes active, so it needs no checks. */
-function listenerChecksOf({ document, membership }: Settings, { checksListeners }: BuildOptions) {
+function listenerChecksOf({ document, membership }: Settings, { checksListeners }: NodeContext) {
   const advertisedHost = isHosted(document) ? "localhost" : (membership.endpoints[0]?.host ?? "");
   return new ListenerChecks(checksListeners && !document.isFollower ? { advertisedHost } : null);
 }
 
 /**
- * The index passes over the whole log after each start, which Cloudflare bills. On a machine the log can have periodic NoOpRecords
- * whatever the property says: those of Apache's controllers, also after a migration.
+ * The index passes over the whole log after each start, which Cloudflare bills. On a machine the
+ * log can have periodic NoOpRecords whatever the property says: those of Apache's controllers, also
+ * after a migration.
  */
-function idleRunsOf({ document, config }: Settings, log: NodeStores["log"], options: BuildOptions) {
+function indexesIdleRuns({ document, config }: Settings, { damage }: Opening): boolean {
   const isPeriodic = !isHosted(document) || config.metadataMaxIdleIntervalMs > 0;
-  // A voter that has postponed its repair is needed for an election. Reading the damaged part would stop it again.
-  const isIntact = options.damage === null;
-  return new IdleRuns(log, options.budget, isIntact && isPeriodic);
-}
-
-/** What Raft needs to know from the connections to other controllers. */
-function peerFacts({ peerMessages, clones, isReplaced, observerPartBytes }: BuildOptions) {
-  return {
-    isApache: (id: number): boolean => peerMessages.apachePeers.has(id),
-    hasMoved: (): boolean => clones.hasMoved,
-    isReplaced,
-    observerPartBytes,
-  };
-}
-
-function observerGuard(
-  stores: NodeStores,
-  log: ApplyingLog,
-  document: FormatDocument,
-  options: BuildOptions,
-): ObserverGuard {
-  const { config, peerMessages } = options;
-  return new ObserverGuard({
-    allowsTruncation: config.brokerTruncationEnable,
-    assignmentEndOffset: () => log.assignmentEndOffset,
-    logGaps: () =>
-      log.appliedEndOffset < log.startOffset
-        ? null
-        : log.view(log.readableEndOffset - 1, null).reader.logGaps(),
-    get restore() {
-      return options.origin.of(document);
-    },
-    hadApacheLeader: () => peerMessages.apachePeers.wasMixed,
-    logBytes: () => stores.log.positionOf(log.endOffset),
-  });
-}
-
-function startWaits(
-  { document, config }: Settings,
-  { isRestart, isStorageComplete }: BuildOptions,
-) {
-  // A controller that was formatted alone may replace a voter whose disk is lost.
-  const mayHaveLost = isRestart || document.node !== undefined;
-  const startWaitMs = mayHaveLost && !isStorageComplete ? config.startWaitMs : 0;
-  // The longest pause between the requests of a voter that looks for a leader.
-  const silenceMs = 2.5 * config.timing.electionBackoffMaxMs;
-  return { startWaitMs, soleStartWaitMs: Math.min(startWaitMs, silenceMs) };
-}
-
-function replicaSettings({ controllerId, document, membership, config }: Settings) {
-  return {
-    clusterId: document.clusterId,
-    nodeId: controllerId,
-    isAnonymous: document.isFollower === true,
-    ...membership,
-    advertised: isHosted(document) ? [] : membership.endpoints,
-    timing: config.timing,
-    kraftVersionRange: { min: 0, max: KRAFT_VERSION },
-  };
+  // A voter that has postponed its repair is needed for an election. Reading the damaged part would
+  // stop it again.
+  return isPeriodic && damage === null;
 }

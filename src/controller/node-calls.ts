@@ -7,7 +7,6 @@ import type { ApiFailure } from "./api/api.ts";
 import { type ControllerFacts, RECOVERING } from "./api/controller-facts.ts";
 import type { ControllerStatus } from "./api/controller-status.ts";
 import type { FormatDocument } from "./api/format-document.ts";
-import type { RequestIdentity } from "./api/request-identity.ts";
 import { SNAPSHOT_PART } from "./api/restore.ts";
 import { SNAPSHOT_ID } from "./api/snapshots.ts";
 import type { ControllerConfig } from "./config/controller-config.ts";
@@ -21,29 +20,20 @@ import {
 } from "./formatting.ts";
 import type { Faults } from "./health/faults.ts";
 import { gatewayCall, SENDER_OR_GATEWAY, type Send } from "./http/call-entry.ts";
-import type { NodeStorage } from "./node-storage.ts";
+import type { State } from "./node-storage.ts";
 import type { NodeStores } from "./node-stores.ts";
 import { voterEndpoints } from "./quorum/quorum-description.ts";
 import { readMetrics } from "./read-metrics.ts";
 import type { ControllerMetrics } from "./reporting/controller-metrics.ts";
-import type { SnapshotUpload, Uploaded } from "./snapshot-upload.ts";
-
-export interface OpenStores {
-  readonly stores: NodeStores;
-  readonly upload: SnapshotUpload;
-}
+import type { Uploaded } from "./snapshot-upload.ts";
 
 export interface CalledNode {
   readonly controllerId: number;
   readonly config: ControllerConfig;
   readonly metrics: ControllerMetrics;
   readonly faults: Faults;
-  readonly storage: Pick<NodeStorage, "recovery" | "document">;
   readonly connections: { readonly size: number };
-  /** Null while the controller recovers. */
-  opened(): OpenStores | null;
-  /** Null until the controller is formatted, and while it recovers. */
-  parts(): ControllerParts | null;
+  state(): State;
   onFormatted(stores: NodeStores, nowMs: number): void;
 }
 
@@ -99,12 +89,14 @@ export const nodeCalls = {
     servedBy: "node",
     reportsFaults: true,
     execute(node: CalledNode, { sender }, reply: Send<MetricsReply>, nowMs) {
-      const read = (startedMs: number): void => reply(metricsOf(node, sender, startedMs));
-      const parts = node.parts();
-      // A recovering controller cannot authorize the caller.
-      if (node.opened() === null) reply({ kind: "behind", endOffset: -1, epoch: 0 });
-      else if (parts === null) read(nowMs);
-      else parts.scheduler.whenApplied(read);
+      const state = node.state();
+      // A recovering controller cannot authorize the caller, and an unformatted one has no secrets.
+      if (state.kind === "recovering") return reply({ kind: "behind", endOffset: -1, epoch: 0 });
+      if (state.kind === "unformatted") return reply(metricsOf(node, null, nowMs));
+      const { parts } = state;
+      parts.scheduler.whenApplied((startedMs) => {
+        reply(parts.reads.metrics(sender, startedMs, () => metricsOf(node, parts, startedMs)));
+      });
     },
   }),
   /** Idempotent for the same document; another one is refused. */
@@ -113,11 +105,12 @@ export const nodeCalls = {
     servedBy: "node",
     execute(node: CalledNode, { document, usesUpload = false }, reply: Send<Formatted>, nowMs) {
       const { controllerId, config } = node;
-      const opened = node.opened();
-      if (opened === null) return reply(refusedAsRecovering(node));
-      const prepare = (): string | null => opened.upload.end(document, usesUpload);
-      const result = formatController(opened.stores, document, { controllerId, config, prepare });
-      if (result.kind === "formatted" && !result.already) node.onFormatted(opened.stores, nowMs);
+      const state = node.state();
+      if (state.kind === "recovering") return reply(refusedAsRecovering(node));
+      const prepare = (): string | null =>
+        state.kind === "unformatted" ? state.upload.end(document, usesUpload) : null;
+      const result = formatController(state.stores, document, { controllerId, config, prepare });
+      if (result.kind === "formatted" && !result.already) node.onFormatted(state.stores, nowMs);
       reply(result);
     },
   }),
@@ -125,8 +118,12 @@ export const nodeCalls = {
   "upload-snapshot": gatewayCall({
     input: { part: SNAPSHOT_PART },
     servedBy: "node",
-    execute: (node: CalledNode, { part }, reply: Send<Uploaded>, nowMs) =>
-      reply(node.opened()?.upload.append(part, nowMs) ?? refusedAsRecovering(node)),
+    execute(node: CalledNode, { part }, reply: Send<Uploaded>, nowMs) {
+      const state = node.state();
+      if (state.kind === "unformatted") reply(state.upload.append(part, nowMs));
+      else if (state.kind === "recovering") reply(refusedAsRecovering(node));
+      else reply(refused("The controller is formatted."));
+    },
   }),
   /** Resolves a release and feature levels, or refuses them with the allowed values. */
   "resolve-format": gatewayCall({
@@ -142,29 +139,39 @@ export const nodeCalls = {
 };
 
 function statusOf(node: CalledNode, nowMs: number): ControllerStatus {
-  const { controllerId, config, faults, storage } = node;
-  const parts = node.parts();
-  // Gateways ask for the status when the active controller does not respond.
-  parts?.replica.checkLeader();
-  const quorum = parts?.replica ?? storage.recovery;
-  return {
+  const { controllerId, config, faults } = node;
+  const state = node.state();
+  const closed: ControllerStatus = {
     controllerId,
-    document: parts?.settings.document ?? storage.document,
-    role: parts?.replica.role ?? (node.opened() === null ? RECOVERING : "unformatted"),
-    leaderId: parts?.replica.leaderId ?? -1,
-    epoch: parts?.replica.epoch ?? 0,
-    highWatermark: parts?.replica.highWatermark ?? -1,
-    logEndOffset: parts?.log.endOffset ?? 0,
+    document: state.document,
+    role: state.kind === "recovering" ? RECOVERING : "unformatted",
+    leaderId: state.leaderId,
+    epoch: 0,
+    highWatermark: -1,
+    logEndOffset: 0,
     faults: faults.current,
-    voters: quorum === null ? [] : voterEndpoints(quorum),
-    isVoter: parts?.replica.isVoter ?? false,
-    isCaughtUp: parts !== null && isCaughtUp(parts, nowMs),
+    voters: voterEndpoints(state),
+    isVoter: false,
+    isCaughtUp: false,
     protection: {
       hasAuthorizer: config.authorizerEnabled,
       requiresToken: config.httpAuthenticationRequired,
     },
-    ...(parts?.ownMembership.isRemoved(nowMs) && { isRemoved: true }),
-    ...(parts?.apacheLeader.isFollowed && { followsApache: true }),
+  };
+  if (state.kind !== "open") return closed;
+  const { replica, log, ownMembership, apacheLeader } = state.parts;
+  // Gateways ask for the status when the active controller does not respond.
+  replica.checkLeader();
+  return {
+    ...closed,
+    role: replica.role,
+    epoch: replica.epoch,
+    highWatermark: replica.highWatermark,
+    logEndOffset: log.endOffset,
+    isVoter: replica.isVoter,
+    isCaughtUp: isCaughtUp(state.parts, nowMs),
+    ...(ownMembership?.isRemoved(nowMs) && { isRemoved: true }),
+    ...(apacheLeader.isFollowed && { followsApache: true }),
   };
 }
 
@@ -174,16 +181,12 @@ function refusedAsRecovering({ controllerId }: CalledNode): ApiFailure {
   );
 }
 
-/** Before the controller is formatted, metrics need no authorization. */
-function metricsOf(node: CalledNode, sender: RequestIdentity | null, nowMs: number) {
+/** `parts` is null for an unformatted controller. */
+function metricsOf(node: CalledNode, parts: ControllerParts | null, nowMs: number): MetricsReply {
   const { controllerId, metrics, connections } = node;
-  const parts = node.parts();
-  const read = (): MetricsReply => {
-    const storage = parts?.storageTasks.facts(nowMs) ?? null;
-    const facts = readMetrics({ parts, storage, metrics, connections: connections.size }, nowMs);
-    return { kind: "metrics", controllerId, facts };
-  };
-  return parts?.reads.metrics(sender, nowMs, read) ?? read();
+  const storage = parts?.storageTasks.facts(nowMs) ?? null;
+  const facts = readMetrics({ parts, storage, metrics, connections: connections.size }, nowMs);
+  return { kind: "metrics", controllerId, facts };
 }
 
 function isCaughtUp({ replica, metadata }: ControllerParts, nowMs: number): boolean {

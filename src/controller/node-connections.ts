@@ -41,7 +41,7 @@ interface NodeConnectionsOptions {
   /** See `NodeOptions`. */
   readonly secretSeed: Uint8Array | undefined;
   readonly calls: CallHandlers;
-  /** Null until the controller is formatted, and while it recovers. */
+  /** Null unless the node is open. */
   readonly parts: () =>
     | (FrameParts & SaslParts & { readonly listenerChecks: ListenerChecks })
     | null;
@@ -158,8 +158,8 @@ export class NodeConnections {
     this.#outbox.push({ kind: "rank", connectionId: connection.connectionId, rank });
   }
 
-  /** To be called after each batch of events: closes connections that fail to authenticate or are idle, whose token is invalid, or whose responses pile up. */
-  settle(nowMs: number): void {
+  /** Closes connections that fail to authenticate or are idle, whose token is invalid, or whose responses pile up. */
+  endBatch(nowMs: number): void {
     for (const connection of this.#pipelining) {
       this.#pipelining.delete(connection);
       this.#limitMemory(connection);

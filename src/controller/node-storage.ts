@@ -1,23 +1,23 @@
-/** Opens the storage of a controller, makes room when it is full, and repairs it when it is damaged (docs/internals/damage.md). */
+/**
+ * The transitions between the states of a node: opens its storage, makes room when it is full, and
+ * repairs it when it is damaged (docs/internals/damage.md).
+ */
 
 import { type Damage, DamageError, type StoragePart } from "../base/damage-error.ts";
 import { spaceOf } from "../base/sql.ts";
-import type { WorkBudget } from "../base/work-budget.ts";
 import { type Voter, VoterSet } from "../raft/membership/voter-set.ts";
 import { endOf } from "../raft/storage/raft-log.ts";
 import { Snapshots } from "../raft/storage/snapshots.ts";
 import type { FaultName } from "./api/faults.ts";
-import type { FormatDocument } from "./api/format-document.ts";
-import type { ControllerConfig } from "./config/controller-config.ts";
+import { DamagedNode, FullNode, UnformattedNode } from "./closed-node.ts";
+import { createParts, type Opening } from "./controller-parts.ts";
 import { formatController } from "./formatting.ts";
-import type { CloneWatch } from "./health/clone-watch.ts";
-import type { Faults } from "./health/faults.ts";
-import type { PeerMessages } from "./health/peer-messages.ts";
 import { Recovery } from "./health/recovery.ts";
 import type { Remains } from "./health/recovery-rules.ts";
-import type { NodeOptions, Salvaged } from "./node-event.ts";
+import type { NodeContext } from "./node-context.ts";
+import type { NodeOptions } from "./node-event.ts";
 import type { Database, NodeStores } from "./node-stores.ts";
-import type { EventLog } from "./reporting/event-log.ts";
+import { OpenNode } from "./open-node.ts";
 import { isNearlyFull, SpaceRecovery } from "./storage/space-recovery.ts";
 
 const FAULT_OF_PART: Readonly<Record<StoragePart, FaultName>> = {
@@ -31,109 +31,109 @@ const FAULT_OF_PART: Readonly<Record<StoragePart, FaultName>> = {
   "committed-records": "committed-records-lost",
 };
 
-interface NodeStorageOptions {
-  readonly controllerId: number;
-  readonly database: Database;
-  readonly config: ControllerConfig;
-  /** `NodeOptions.document` */
-  readonly document: FormatDocument | null;
-  /** `NodeOptions.salvaged` */
-  readonly salvaged: Salvaged | null;
-  readonly faults: Faults;
-  readonly events: EventLog;
-  readonly budget: WorkBudget;
-  readonly peerMessages: PeerMessages;
-  readonly clones: CloneWatch;
-  /** Creates the controller on its stores. `postponed` is damage that remains for now. Can throw a DamageError. */
-  open(stores: NodeStores, postponed: Damage | null, nowMs: number): void;
+export type State = UnformattedNode | DamagedNode | FullNode | OpenNode;
+
+/** One attempt to open the storage. */
+interface Attempt extends Omit<Opening, "isRestart"> {
+  /** The recovery that has asked for the attempt. It continues if the attempt finds damage. */
+  readonly recovering?: DamagedNode;
 }
 
 export class NodeStorage {
-  readonly #options: NodeStorageOptions;
-  #recovering: { readonly recovery: Recovery; readonly damage: Damage } | null = null;
-  #spaceRecovery: SpaceRecovery | null = null;
+  readonly #database: Database;
+  readonly #context: NodeContext;
+  readonly #options: NodeOptions;
 
-  constructor(options: NodeStorageOptions) {
+  constructor(database: Database, context: NodeContext, options: NodeOptions) {
+    this.#database = database;
+    this.#context = context;
     this.#options = options;
   }
 
-  /** Null unless damage keeps the storage closed. */
-  get recovery(): Recovery | null {
-    return this.#recovering?.recovery ?? null;
+  /** The first state of the node. */
+  start(): State {
+    const { damage, lostStorage, isStorageComplete, nowMs } = this.#options;
+    const attempt = { damage: null, isStorageComplete, nowMs };
+    if (lostStorage != null && verified(() => this.#database.formats().load()) === null)
+      return this.#repair({ part: "database", detail: lostStorage }, attempt);
+    if (damage != null) return this.#repair(damage, attempt);
+    const state = verified(() => this.#openIfRoom(attempt));
+    return state instanceof DamageError ? this.#repair(state, attempt) : state;
   }
 
-  /** Null unless a lack of room keeps the storage closed. */
-  get spaceRecovery(): SpaceRecovery | null {
-    return this.#spaceRecovery;
+  /** The state of an unformatted node that has stored its format document. */
+  afterFormatting(stores: NodeStores, nowMs: number): State {
+    return this.#stateOn(stores, { damage: null, isRestart: false, nowMs });
   }
 
-  /** The format of a closed storage; null if it is open, or the format is lost. */
-  get document(): FormatDocument | null {
-    return (this.recovery ?? this.#spaceRecovery)?.document ?? null;
+  /** The state after a batch of events. Only a recovering node has anything to do. */
+  continueRecovery(current: State, nowMs: number): State {
+    const hasRoom = current instanceof FullNode && current.recovery.settle(nowMs);
+    const state = hasRoom ? this.#open({ damage: null, nowMs }) : current;
+    return state instanceof DamagedNode ? this.#continueRepair(state, nowMs) : state;
   }
 
-  /** Opens the storage or begins a recovery. */
-  start({ damage, lostStorage, wasFull = false, nowMs }: NodeOptions): void {
-    const { database } = this.#options;
-    const isLost = lostStorage != null && verified(() => database.formats().load()) === null;
-    const found = isLost ? ({ part: "database", detail: lostStorage } as const) : damage;
-    const failure = found ?? verified(() => this.#openIfRoom(wasFull, nowMs));
-    if (failure) this.#repair(failure, null, nowMs);
-  }
-
-  nextDeadlineMs(): number {
-    if (this.#spaceRecovery !== null) return 0;
-    return this.recovery?.nextDeadlineMs() ?? Number.POSITIVE_INFINITY;
-  }
-
-  /** To be called after each batch of events. */
-  settle(nowMs: number): void {
-    if (this.#spaceRecovery?.settle(nowMs)) {
-      this.#spaceRecovery = null;
-      this.#open(null, nowMs);
-    }
-    if (this.#recovering === null) return;
-    const { recovery, damage } = this.#recovering;
-    const outcome = recovery.settle(nowMs);
-    const clone = this.#options.clones.damage;
-    if (clone !== null)
-      this.#options.faults.explain("storage-copied", `copy: ${clone.detail}`, nowMs);
-    else if (recovery.unconfirmedVoteReason !== null) {
-      const detail = `${damage.part}: ${damage.detail}; ${recovery.unconfirmedVoteReason}`;
-      this.#options.faults.explain(FAULT_OF_PART[damage.part], detail, nowMs);
-    } else if (recovery.blockedReason !== null)
-      this.#options.faults.explain("repair-blocked", recovery.blockedReason, nowMs);
-    if (outcome === null) return;
-    if (outcome.kind === "reopen") {
-      this.#open(damage, nowMs);
-      return;
-    }
-    const { database } = this.#options;
+  #continueRepair(state: DamagedNode, nowMs: number): State {
+    const outcome = state.recovery.settle(nowMs);
+    this.#explainWait(state, nowMs);
+    if (outcome === null) return state;
+    if (outcome.kind === "reopen")
+      return this.#open({ damage: state.damage, recovering: state, nowMs });
+    const database = this.#database;
     database.discard("all");
     database.formats().save(outcome.document);
     database.elections().save(outcome.election);
-    this.#recovering = null;
-    this.#options.open(database.stores(), null, nowMs);
+    return this.#stateOn(database.stores(), { damage: null, isRestart: true, nowMs });
   }
 
-  #openIfRoom(wasFull: boolean, nowMs: number): undefined {
-    const stores = this.#formatted(this.#options.database.stores());
-    const document = wasFull || isNearlyFull(spaceOf(stores)) ? stores.formats.load() : null;
-    if (document === null) this.#options.open(stores, null, nowMs);
-    else this.#spaceRecovery = new SpaceRecovery(stores, document, this.#options);
+  #explainWait({ recovery, damage }: DamagedNode, nowMs: number): void {
+    const { clones, faults } = this.#context;
+    if (clones.damage !== null) {
+      faults.explain("storage-copied", `copy: ${clones.damage.detail}`, nowMs);
+    } else if (recovery.unconfirmedVoteReason !== null) {
+      const detail = `${damage.part}: ${damage.detail}; ${recovery.unconfirmedVoteReason}`;
+      faults.explain(FAULT_OF_PART[damage.part], detail, nowMs);
+    } else if (recovery.blockedReason !== null) {
+      faults.explain("repair-blocked", recovery.blockedReason, nowMs);
+    }
   }
 
-  #open(postponed: Damage | null, nowMs: number): void {
-    const { database, open } = this.#options;
-    const damage = verified(() => open(this.#formatted(database.stores()), postponed, nowMs));
-    if (damage instanceof DamageError) this.#repair(damage, postponed, nowMs);
-    else this.#recovering = null;
+  /** Can throw a DamageError. */
+  #openIfRoom(attempt: Attempt): State {
+    const stores = this.#formattedStores();
+    const isFull = this.#options.wasFull === true || isNearlyFull(spaceOf(stores));
+    const document = isFull ? stores.formats.load() : null;
+    if (document !== null) return new FullNode(new SpaceRecovery(stores, document, this.#context));
+    return this.#stateOn(stores, { ...attempt, isRestart: true });
   }
 
-  /** Throws a RangeError if the document of the host does not fit the database or the properties. */
-  #formatted(stores: NodeStores): NodeStores {
-    const { document, controllerId, config } = this.#options;
-    if (document === null) return stores;
+  #open(attempt: Attempt): State {
+    const opening = { ...attempt, isRestart: true };
+    const state = verified(() => this.#stateOn(this.#formattedStores(), opening));
+    return state instanceof DamageError ? this.#repair(state, attempt) : state;
+  }
+
+  /** Can throw a DamageError. */
+  #stateOn(stores: NodeStores, opening: Opening): UnformattedNode | OpenNode {
+    const { origin, outbox, peerWatch } = this.#context;
+    origin.store(stores.formats);
+    const document = stores.formats.load();
+    if (document === null) return new UnformattedNode(stores);
+    const parts = createParts(stores, document, this.#context, opening);
+    stores.log.flush();
+    peerWatch.onOpen({ replica: parts.replica, log: stores.log });
+    return new OpenNode(stores, parts, outbox);
+  }
+
+  /**
+   * The stores, formatted with the document of the host if it has one. Throws a RangeError if that
+   * document does not fit the database or the properties.
+   */
+  #formattedStores(): NodeStores {
+    const stores = this.#database.stores();
+    const { document } = this.#options;
+    const { controllerId, config } = this.#context;
+    if (document == null) return stores;
     const stored = stores.formats.load();
     const isOwn =
       stored?.clusterId === document.clusterId &&
@@ -145,39 +145,38 @@ export class NodeStorage {
     return stores;
   }
 
-  #repair(damage: Damage, postponed: Damage | null, nowMs: number): void {
-    const { database, faults } = this.#options;
+  #repair(damage: Damage, attempt: Attempt): State {
+    const { faults } = this.#context;
     const { part, detail } = damage;
+    const { nowMs } = attempt;
     const fault = FAULT_OF_PART[part];
     // An empty state that fails again shows a bug. Another attempt would not end.
     if (part === "state" && faults.has(fault)) throw new DamageError(part, detail);
     faults.raise(fault, `${part}: ${detail}`, nowMs);
     if (part === "state") {
-      database.discard("state");
-      this.#open(postponed, nowMs);
-      return;
+      this.#database.discard("state");
+      return this.#open(attempt);
     }
     if (this.#options.document?.isFollower) {
       // A follower has promised nothing, so it starts anew. It keeps records that its cluster has lost, and its host stops it.
-      if (part !== "committed-records") database.discard("all");
-      this.#options.open(this.#formatted(database.stores()), null, nowMs);
-      return;
+      if (part !== "committed-records") this.#database.discard("all");
+      return this.#stateOn(this.#formattedStores(), { ...attempt, damage: null, isRestart: true });
     }
-    if (this.#recovering !== null) return;
-    const remains = this.#remains(fault);
-    const recovery = new Recovery(this.#options, remains, nowMs);
-    this.#recovering = { recovery, damage };
+    if (attempt.recovering !== undefined) return attempt.recovering;
+    return new DamagedNode(new Recovery(this.#context, this.#remains(fault), nowMs), damage);
   }
 
   #remains(fault: FaultName): Remains {
-    const { database, faults, salvaged } = this.#options;
+    const database = this.#database;
+    const { faults } = this.#context;
+    const { salvaged } = this.#options;
     const document = verified(() => database.formats().load());
     const election = verified(() => database.elections().load());
     if (document === null || document instanceof DamageError) {
       // Once the controller has used the new database, the salvaged vote is outdated.
       const isUnused = document === null && election === null;
       const kept = (isUnused && salvaged) || { election: null, logEnd: null };
-      return { document: this.#options.document, ...kept, isEmpty: true };
+      return { document: this.#options.document ?? null, ...kept, isEmpty: true };
     }
     const voters = verified(() => storedVoters(database));
     const logEnd = verified(() => endOf(database.stores().log));

@@ -20,7 +20,7 @@ import {
 import { isStalled } from "./api/operations.ts";
 import type { StorageFacts } from "./api/snapshots.ts";
 import type { Settings } from "./config/settings.ts";
-import type { Following } from "./following/following.ts";
+import type { ReadSource } from "./following/read-source.ts";
 import type { QuorumClock } from "./health/quorum-clock.ts";
 import type { ApiReads } from "./http/api-reads.ts";
 import type { LocalMetadata } from "./metadata/local-metadata.ts";
@@ -33,7 +33,7 @@ interface MetricsParts extends QuorumParts {
   readonly settings: Settings;
   readonly leadership: Leadership;
   readonly clock: QuorumClock;
-  readonly following: Following | null;
+  readonly readSource: ReadSource;
   readonly reads: ApiReads;
 }
 
@@ -53,7 +53,7 @@ export function readMetrics(source: MetricsSource, nowMs: number): ControllerFac
     deploymentId: parts?.settings.config.deploymentId ?? 0,
     lastAppliedTimestampMs: parts === null ? -1 : lastTimestampMs(parts.metadata),
     nowMs,
-    stalenessMs: parts?.following?.stalenessMs(nowMs) ?? undefined,
+    stalenessMs: parts?.readSource.stalenessMs(nowMs) ?? undefined,
     raft: parts === null ? UNFORMATTED : readRaft(parts, nowMs),
     metadata: parts === null ? null : readMetadataFacts(parts, nowMs),
     storage: source.storage,

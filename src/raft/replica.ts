@@ -12,6 +12,8 @@
  * 2. calls `takeEffects` to get the messages to send;
  * 3. flushes the log, and sends the messages when all writes are on disk. `SendOrder` describes the one exception.
  *
+ * The methods that act come first. The members that only read follow; `replica-views.ts` describes them.
+ *
  * This file only delegates. A good order in which to read the others:
  *
  *     quorum-state.ts                 the roles, and which one can follow which
@@ -55,6 +57,13 @@ import {
   requestConfirmations,
   requestReadBarrier,
 } from "./read-barrier.ts";
+import type {
+  LeaderHistory,
+  LeaderProgress,
+  RepairStatus,
+  RoleStatus,
+  VoterStatus,
+} from "./replica-views.ts";
 import type { EpochLeader, LeaderChange, RoleCause, RoleChange } from "./role-history.ts";
 import type { EpochEnd } from "./storage/raft-log.ts";
 import { ownCandidacy, type WithholdReason, withholdReason } from "./vote-rules.ts";
@@ -67,7 +76,9 @@ import {
   votersAfter,
 } from "./voter-change.ts";
 
-export class Replica {
+export class Replica
+  implements RoleStatus, VoterStatus, LeaderProgress, LeaderHistory, RepairStatus
+{
   readonly #core: Core;
 
   /** Continues from the stored state. Without `soleStartWaitMs` a sole voter becomes the leader at once. */
@@ -77,174 +88,13 @@ export class Replica {
     this.#drive();
   }
 
-  get role(): Role["kind"] {
-    return this.#core.quorumState.role.kind;
-  }
-
-  get isLeader(): boolean {
-    return this.role === "leader";
-  }
-
-  /** False for an observer: its id is not among the known voters, or its disk was replaced and has another directory id. */
-  get isVoter(): boolean {
-    return this.#core.isVoter;
-  }
-
-  get epoch(): number {
-    return this.#core.quorumState.epoch;
-  }
-
-  /** -1 while no leader of this epoch is known, and after this replica has resigned. */
-  get leaderId(): number {
-    return this.role === "resigned" ? -1 : this.#core.quorumState.leaderId;
-  }
-
-  /** The candidate that got this replica's vote in this epoch; -1 for none. */
-  get votedId(): number {
-    return this.#core.quorumState.votedId;
-  }
-
-  /** End of the committed log, exclusive; -1 while unknown. Never decreases during the lifetime of this object. */
-  get highWatermark(): number {
-    return this.#core.highWatermark;
-  }
-
-  /** Leader: offset of the LeaderChange record, the first one of its epoch. Otherwise -1. */
-  get epochStartOffset(): number {
-    const { role } = this.#core.quorumState;
-    return role.kind === "leader" ? role.epochStartOffset : -1;
-  }
-
-  /**
-   * Whether this replica had every committed record at some time within the last fetch timeout. A replica without a
-   * connection to the leader stops being caught up after that time, whatever its role. `contactMs` is a later time at which
-   * another component is known to have had contact with the leader.
-   */
-  isCaughtUp(nowMs: number, contactMs = Number.NEGATIVE_INFINITY): boolean {
-    const { lastCaughtUpMs, timing } = this.#core;
-    return nowMs - Math.max(lastCaughtUpMs, contactMs) <= timing.fetchTimeoutMs;
-  }
-
   get fetchState(): Readonly<Pick<Core, "lastCaughtUpMs" | "earlierLeader" | "endpoints">> {
     return this.#core;
-  }
-
-  /** The end of the log, or the floor (see `ElectionState.floor`) if that is later. */
-  get logEnd(): EpochEnd {
-    return this.#core.eligibility.logEnd;
-  }
-
-  /** True from the loss of the log until the new log has reached the floor. */
-  get isRefetching(): boolean {
-    return this.#core.quorumState.floor !== null;
-  }
-
-  /** The voters whose report (`onVoterPosition`) this replica still waits for after its start. */
-  get unheardVoters(): readonly number[] {
-    return this.#core.eligibility.unheardVoters;
-  }
-
-  /** Why this voter would not vote for itself now; null if it would, and for a leader or an observer. */
-  get withholdReason(): WithholdReason | null {
-    if (this.isLeader || !this.isVoter) return null;
-    return withholdReason(this.#core, ownCandidacy(this.#core));
-  }
-
-  /** True while a sole voter listens for other voters after its start (`soleStartWaitMs`). */
-  get waitsAsSoleVoter(): boolean {
-    return this.#core.eligibility.waitsAsSoleVoter;
-  }
-
-  /** True if that wait has shown that the storage is an outdated copy. The caller must then discard this replica. */
-  get isOvertaken(): boolean {
-    return this.#core.eligibility.isOvertaken;
-  }
-
-  /** The batch that this follower has dropped because it cannot apply it; null once its log continues. */
-  get rejection(): Rejection | null {
-    return this.#core.eligibility.rejection;
-  }
-
-  /** The offset that this replica could not commit as the leader; null once the high watermark has advanced. */
-  get stalledOffset(): number | null {
-    return this.#core.stalledOffset;
-  }
-
-  /** Leader: the time of the last progress towards a commit. Null if all records are committed. */
-  get uncommittedSinceMs(): number | null {
-    return uncommittedSinceMs(this.#core);
-  }
-
-  /** Every read barrier up to this id is complete. */
-  get completedReadBarrier(): number {
-    return this.#core.readBarriers.completed;
-  }
-
-  /** How long a follower waits for a response to a fetch. A leader waits 1.5 times as long for a majority. */
-  get fetchTimeoutMs(): number {
-    return this.#core.timeouts.fetchTimeoutMs;
-  }
-
-  /** The last change of the leader that this replica has seen; null until a leader is known. */
-  get lastLeaderChange(): LeaderChange | null {
-    return this.#core.history.lastLeaderChange;
-  }
-
-  /** The time of the last message of a leader; null if there was none. */
-  get leaderContactMs(): number | null {
-    return this.#core.leaderContactMs;
-  }
-
-  /** The newest leader that this replica has known, also if it has resigned. */
-  get lastLeader(): EpochLeader | undefined {
-    return this.#core.lastLeader;
-  }
-
-  /** Whether the record with the voters is known to be committed, in any role. */
-  get areVotersCommitted(): boolean {
-    return this.votersOffset < this.#core.committedEndOffset;
-  }
-
-  /** The number of leader changes that this replica has seen since its start, by cause. */
-  get leaderChangeCounts(): ReadonlyMap<RoleCause, number> {
-    return this.#core.history.causeCounts;
   }
 
   /** Removes and returns the role changes since the last call. */
   takeRoleChanges(): readonly RoleChange[] {
     return this.#core.history.take();
-  }
-
-  voters(): readonly Voter[] {
-    return this.#core.voters.voters;
-  }
-
-  /** Whether this replica leads, and neither its election nor a change of the voters is uncommitted. */
-  get hasCommittedVoters(): boolean {
-    return hasCommittedVoters(this.#core);
-  }
-
-  /** The offset of the record with the voters; -1 for the bootstrap voters. */
-  get votersOffset(): number {
-    return this.#core.voters.sourceOffset;
-  }
-
-  /** What this leader knows about the replicas with an id, one for each directory. Empty in other roles. */
-  progressOf(id: number): readonly Readonly<ReplicaProgress>[] {
-    const { role } = this.#core.quorumState;
-    return role.kind === "leader" ? role.progress.withId(id) : [];
-  }
-
-  /** Whether this replica leads, and `voter` had its committed log within the fetch timeout. */
-  keepsUp(voter: Voter, nowMs: number): boolean {
-    this.#core.nowMs = nowMs;
-    return keepsUp(this.#core, voter);
-  }
-
-  /** Leader only: the voters after a change, or why it is refused. */
-  votersAfter(change: VoterChange, nowMs: number): readonly Voter[] | Refusal {
-    this.#core.nowMs = nowMs;
-    return votersAfter(this.#core, change);
   }
 
   /** Leader only: appends a change of the voters, or returns why it is refused. */
@@ -257,21 +107,6 @@ export class Replica {
   upgradeVoters(voters: readonly Voter[], nowMs: number): void {
     this.#core.nowMs = nowMs;
     upgradeVoters(this.#core, voters);
-  }
-
-  /** The finalized kraft.version: 0 for a static quorum, and while no voters are known. */
-  get kraftVersion(): number {
-    return this.#core.voters.kraftVersion;
-  }
-
-  /** The endpoints that this replica announces as the leader. */
-  get ownEndpoints(): readonly Endpoint[] {
-    return this.#core.ownEndpoints;
-  }
-
-  /** The endpoint for a call to a voter, the leader or a bootstrap server; null if it is unknown. */
-  endpointOf(id: number): Endpoint | null {
-    return this.#core.endpointOf(id);
   }
 
   /** Handles a request. It results in exactly one reply with `token`, now or later. */
@@ -391,32 +226,6 @@ export class Replica {
     return requestReadBarrier(this.#core);
   }
 
-  /** The response to a DescribeQuorum request. */
-  describeQuorum(
-    version: number,
-    request: RequestOf<"describeQuorum">,
-    nowMs: number,
-  ): ResponseInit<"describeQuorum"> {
-    this.#core.nowMs = nowMs;
-    return onDescribeQuorum(this.#core, version, request);
-  }
-
-  /**
-   * The lowest end offset of the logs of all observers that have fetched since `sinceMs`. Infinity when there are none, and
-   * when this replica is not the leader.
-   */
-  lowestObserverOffset(sinceMs: number): number {
-    const { quorumState, voters } = this.#core;
-    if (quorumState.role.kind !== "leader") return Number.POSITIVE_INFINITY;
-    return quorumState.role.progress.lowestObserverOffset(voters.voters, sinceMs);
-  }
-
-  /** The number of replicas that a DescribeQuorum response of this leader can list; 0 in other roles. */
-  get trackedReplicaCount(): number {
-    const { role } = this.#core.quorumState;
-    return role.kind === "leader" ? role.progress.size : 0;
-  }
-
   /** Ends the wait of the parked fetches of brokers. The next `takeEffects` has their responses. */
   answerBrokerFetches(): void {
     this.#core.parked.expire(({ isController }) => !isController);
@@ -437,6 +246,178 @@ export class Replica {
     this.#core.fetchedBytes = 0;
     this.#core.voterFetchedBytes = 0;
     return this.#core.outbox.take();
+  }
+
+  // RoleStatus
+
+  get role(): Role["kind"] {
+    return this.#core.quorumState.role.kind;
+  }
+
+  get isLeader(): boolean {
+    return this.role === "leader";
+  }
+
+  get isVoter(): boolean {
+    return this.#core.isVoter;
+  }
+
+  get epoch(): number {
+    return this.#core.quorumState.epoch;
+  }
+
+  get leaderId(): number {
+    return this.role === "resigned" ? -1 : this.#core.quorumState.leaderId;
+  }
+
+  get votedId(): number {
+    return this.#core.quorumState.votedId;
+  }
+
+  get highWatermark(): number {
+    return this.#core.highWatermark;
+  }
+
+  get epochStartOffset(): number {
+    const { role } = this.#core.quorumState;
+    return role.kind === "leader" ? role.epochStartOffset : -1;
+  }
+
+  isCaughtUp(nowMs: number, contactMs = Number.NEGATIVE_INFINITY): boolean {
+    const { lastCaughtUpMs, timing } = this.#core;
+    return nowMs - Math.max(lastCaughtUpMs, contactMs) <= timing.fetchTimeoutMs;
+  }
+
+  // VoterStatus
+
+  voters(): readonly Voter[] {
+    return this.#core.voters.voters;
+  }
+
+  get votersOffset(): number {
+    return this.#core.voters.sourceOffset;
+  }
+
+  get kraftVersion(): number {
+    return this.#core.voters.kraftVersion;
+  }
+
+  get hasCommittedVoters(): boolean {
+    return hasCommittedVoters(this.#core);
+  }
+
+  get areVotersCommitted(): boolean {
+    return this.votersOffset < this.#core.committedEndOffset;
+  }
+
+  get ownEndpoints(): readonly Endpoint[] {
+    return this.#core.ownEndpoints;
+  }
+
+  endpointOf(id: number): Endpoint | null {
+    return this.#core.endpointOf(id);
+  }
+
+  // LeaderProgress
+
+  progressOf(id: number): readonly Readonly<ReplicaProgress>[] {
+    const { role } = this.#core.quorumState;
+    return role.kind === "leader" ? role.progress.withId(id) : [];
+  }
+
+  keepsUp(voter: Voter, nowMs: number): boolean {
+    this.#core.nowMs = nowMs;
+    return keepsUp(this.#core, voter);
+  }
+
+  lowestObserverOffset(sinceMs: number): number {
+    const { quorumState, voters } = this.#core;
+    if (quorumState.role.kind !== "leader") return Number.POSITIVE_INFINITY;
+    return quorumState.role.progress.lowestObserverOffset(voters.voters, sinceMs);
+  }
+
+  get trackedReplicaCount(): number {
+    const { role } = this.#core.quorumState;
+    return role.kind === "leader" ? role.progress.size : 0;
+  }
+
+  get uncommittedSinceMs(): number | null {
+    return uncommittedSinceMs(this.#core);
+  }
+
+  get completedReadBarrier(): number {
+    return this.#core.readBarriers.completed;
+  }
+
+  votersAfter(change: VoterChange, nowMs: number): readonly Voter[] | Refusal {
+    this.#core.nowMs = nowMs;
+    return votersAfter(this.#core, change);
+  }
+
+  describeQuorum(
+    version: number,
+    request: RequestOf<"describeQuorum">,
+    nowMs: number,
+  ): ResponseInit<"describeQuorum"> {
+    this.#core.nowMs = nowMs;
+    return onDescribeQuorum(this.#core, version, request);
+  }
+
+  // LeaderHistory
+
+  get lastLeader(): EpochLeader | undefined {
+    return this.#core.lastLeader;
+  }
+
+  get lastLeaderChange(): LeaderChange | null {
+    return this.#core.history.lastLeaderChange;
+  }
+
+  get leaderChangeCounts(): ReadonlyMap<RoleCause, number> {
+    return this.#core.history.causeCounts;
+  }
+
+  get leaderContactMs(): number | null {
+    return this.#core.leaderContactMs;
+  }
+
+  get fetchTimeoutMs(): number {
+    return this.#core.timeouts.fetchTimeoutMs;
+  }
+
+  // RepairStatus
+
+  get logEnd(): EpochEnd {
+    return this.#core.eligibility.logEnd;
+  }
+
+  get isRefetching(): boolean {
+    return this.#core.quorumState.floor !== null;
+  }
+
+  get unheardVoters(): readonly number[] {
+    return this.#core.eligibility.unheardVoters;
+  }
+
+  get withholdReason(): WithholdReason | null {
+    if (this.isLeader || !this.isVoter) return null;
+    return withholdReason(this.#core, ownCandidacy(this.#core));
+  }
+
+  get waitsAsSoleVoter(): boolean {
+    return this.#core.eligibility.waitsAsSoleVoter;
+  }
+
+  get isOvertaken(): boolean {
+    return this.#core.eligibility.isOvertaken;
+  }
+
+  get rejection(): Rejection | null {
+    return this.#core.eligibility.rejection;
+  }
+
+  get stalledOffset(): number | null {
+    return this.#core.stalledOffset;
   }
 
   /** Runs the work that is due, again after each change of role, since the new role may have work too. */

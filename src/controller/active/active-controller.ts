@@ -5,6 +5,8 @@
 
 import type { Prng } from "../../base/prng.ts";
 import type { Steps } from "../../base/steps.ts";
+import type { Replica } from "../../raft/replica.ts";
+import type { LeaderHistory, VoterStatus } from "../../raft/replica-views.ts";
 import { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
 import { FailureDetector } from "../../state/brokers/failure-detector.ts";
 import type { ListenerChecks } from "../../state/brokers/listener-checks.ts";
@@ -27,6 +29,10 @@ import { PeriodicTasks } from "./periodic-tasks.ts";
 import { PolicyEnforcer } from "./policy-enforcer.ts";
 
 interface ActiveParts extends PipelineParts {
+  readonly replica: PipelineParts["replica"] &
+    VoterStatus &
+    LeaderHistory &
+    Pick<Replica, "resign" | "answerBrokerFetches">;
   readonly settings: Settings;
   readonly clock: QuorumClock;
   readonly prng: Prng;

@@ -7,6 +7,7 @@ import { ErrorCode } from "../../base/error-code.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { Replica } from "../../raft/replica.ts";
+import type { LeaderProgress, RoleStatus, VoterStatus } from "../../raft/replica-views.ts";
 import { errorFields } from "../../state/model/decision.ts";
 import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import type { ApachePeers } from "../quorum/apache-peers.ts";
@@ -15,7 +16,7 @@ import type { Responder } from "../quorum/responder.ts";
 import type { Scheduler } from "../scheduling/scheduler.ts";
 
 interface TransferParts {
-  readonly replica: Replica;
+  readonly replica: RoleStatus & VoterStatus & LeaderProgress & Pick<Replica, "resign">;
   readonly metadata: LocalMetadata;
   readonly scheduler: Scheduler;
   readonly apachePeers: ApachePeers;

@@ -37,7 +37,7 @@ export class Leadership {
     this.#create = create;
   }
 
-  /** Null as soon as Raft has lost leadership, even before `update` has handled that. */
+  /** Null as soon as Raft has lost leadership, even before `settle` has handled that. */
   get active(): ActiveController | null {
     return this.#controller?.pipeline.isOpen === true ? this.#controller : null;
   }
@@ -46,7 +46,7 @@ export class Leadership {
     return this.active !== null;
   }
 
-  /** True from the loss of leadership until the next `update`. */
+  /** True from the loss of leadership until the next `settle`. */
   get isEnding(): boolean {
     return this.#controller !== this.active;
   }
@@ -58,12 +58,11 @@ export class Leadership {
   }
 
   nextDeadlineMs(): number {
-    const waitEndMs = this.#waiting[0]?.deadlineMs ?? Number.POSITIVE_INFINITY;
-    return Math.min(waitEndMs, this.active?.nextDeadlineMs() ?? Number.POSITIVE_INFINITY);
+    return this.#waiting[0]?.deadlineMs ?? Number.POSITIVE_INFINITY;
   }
 
   /** To be called after each event. A new leader becomes active once it has applied its log. */
-  update(nowMs: number): void {
+  settle(nowMs: number): void {
     const { replica, log, events } = this.#parts;
     for (const { role, epoch, leaderId, cause, sinceContactMs } of replica.takeRoleChanges()) {
       const contact = sinceContactMs === null ? {} : { sinceLeaderContactMs: sinceContactMs };

@@ -6,6 +6,7 @@
 import { type Position, positionIn, positionRequest } from "../../raft/kafka-substitutes.ts";
 import { majorityOf } from "../../raft/progress/high-watermark.ts";
 import type { Replica } from "../../raft/replica.ts";
+import type { RoleStatus, VoterStatus } from "../../raft/replica-views.ts";
 import type { ApiFailure } from "../api/api.ts";
 import type { QuorumDescription } from "../api/read-result.ts";
 import type { Settings } from "../config/settings.ts";
@@ -17,7 +18,9 @@ import { type Described, describeAtLeader } from "./leader-description.ts";
 
 interface ApacheLeaderParts {
   readonly settings: Settings;
-  readonly replica: Replica;
+  readonly replica: RoleStatus &
+    VoterStatus &
+    Pick<Replica, "fetchState" | "checkLeader" | "onVoterPosition">;
   readonly metadata: LocalMetadata;
   readonly peerMessages: PeerMessages;
   readonly elections: ElectionHistory;

@@ -5,6 +5,7 @@
 
 import { DamageError } from "../../base/damage-error.ts";
 import type { Replica } from "../../raft/replica.ts";
+import type { RoleStatus, VoterStatus } from "../../raft/replica-views.ts";
 import { METADATA_FEATURE } from "../../state/features/metadata-version.ts";
 import type { ApiFailure } from "../api/api.ts";
 import { MAX_READY_STALENESS_MS, readOnlyMessage, type Staleness } from "../api/follower.ts";
@@ -17,7 +18,7 @@ import { type Described, describeAtLeader } from "./leader-description.ts";
 
 interface FollowingParts {
   readonly settings: Settings;
-  readonly replica: Replica;
+  readonly replica: RoleStatus & VoterStatus & Pick<Replica, "fetchState">;
   readonly metadata: LocalMetadata;
   readonly peerMessages: PeerMessages;
   readonly elections: ElectionHistory;
@@ -29,7 +30,7 @@ const DESCRIBE_INTERVAL_MS = 1000;
 const MAX_REPLACED_MS = 30_000;
 
 /** The fields of a call that matter to a follower. */
-interface FollowerCall {
+export interface FollowerCall {
   readonly kind: string;
   readonly read?: { readonly what: string };
   readonly requiresProgress?: boolean | undefined;
@@ -54,11 +55,6 @@ export class Following {
     const { metadata } = this.#parts;
     if (metadata.committedEndOffset <= 0) return false;
     return metadata.committedView().featureLevel(METADATA_FEATURE) > 0;
-  }
-
-  /** A follower is never a voter. */
-  isRemoved(): boolean {
-    return false;
   }
 
   /** To be called after each event. */

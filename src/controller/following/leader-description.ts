@@ -6,6 +6,7 @@ import { isSameAddress } from "../../raft/membership/peer-endpoints.ts";
 import { endpointOn } from "../../raft/membership/voter-set.ts";
 import { inMetadataTopic } from "../../raft/metadata-partition.ts";
 import type { Replica } from "../../raft/replica.ts";
+import type { RoleStatus, VoterStatus } from "../../raft/replica-views.ts";
 import type { QuorumDescription } from "../api/read-result.ts";
 import type { Settings } from "../config/settings.ts";
 import type { PeerMessages } from "../health/peer-messages.ts";
@@ -15,7 +16,7 @@ export type Described = Omit<QuorumDescription, "elections" | "lastLeaderChange"
 
 interface DescribingParts {
   readonly settings: Settings;
-  readonly replica: Replica;
+  readonly replica: RoleStatus & VoterStatus & Pick<Replica, "fetchState">;
   readonly peerMessages: PeerMessages;
 }
 

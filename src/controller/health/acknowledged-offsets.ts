@@ -4,21 +4,21 @@
  */
 
 import { isReplicaOf, type ReplicaKey } from "../../raft/membership/voter-set.ts";
-import type { Replica } from "../../raft/replica.ts";
+import type { LeaderProgress, RoleStatus, VoterStatus } from "../../raft/replica-views.ts";
 
 export interface Acknowledged extends ReplicaKey {
   readonly endOffset: number;
 }
 
 export class AcknowledgedOffsets {
-  readonly #replica: Replica;
+  readonly #replica: RoleStatus & VoterStatus & LeaderProgress;
   readonly #ownId: number;
   /** By node id. */
   readonly #known = new Map<number, Acknowledged>();
   /** Increases with each change of the offsets. */
   version = 0;
 
-  constructor(replica: Replica, ownId: number) {
+  constructor(replica: RoleStatus & VoterStatus & LeaderProgress, ownId: number) {
     this.#replica = replica;
     this.#ownId = ownId;
   }

@@ -30,8 +30,8 @@ export class BrokerWatch {
     this.#parts = parts;
   }
 
-  /** To be called after each batch of events. A leader has periodic tasks, so this needs no deadline. */
-  settle(nowMs: number): void {
+  /** A leader has periodic tasks, so this needs no deadline. */
+  endBatch(nowMs: number): void {
     const { guard, replica, monitor } = this.#parts;
     const { heldBrokers = [], stuckBrokers = [], emptiedBrokers = [] } = monitor() ?? {};
     const ahead = replica.isLeader ? guard.brokersAhead(nowMs) : [];

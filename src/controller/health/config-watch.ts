@@ -26,8 +26,7 @@ export class ConfigWatch {
     this.#parts = parts;
   }
 
-  /** To be called after each batch of events. */
-  settle(nowMs: number): void {
+  endBatch(nowMs: number): void {
     const { settings, metadata, leadership, events } = this.#parts;
     const offset = metadata.log.changeOffset("other-configs");
     if (offset === this.#checkedOffset || settings.document.isFollower) return;

@@ -4,7 +4,7 @@
  */
 
 import { SeededMap } from "../../base/seeded-keys.ts";
-import type { Replica } from "../../raft/replica.ts";
+import type { RoleStatus } from "../../raft/replica-views.ts";
 import type { EpochEnd, StoredLog } from "../../raft/storage/raft-log.ts";
 import type { FaultName } from "../api/faults.ts";
 import type { Faults } from "./faults.ts";
@@ -22,11 +22,9 @@ export type QuorumConflict =
 /** Why this controller cannot use a peer that runs. */
 export type PeerProblem = QuorumConflict | { readonly kind: "refused"; readonly reason: string };
 
-interface PeerWatchParts {
-  readonly faults: Faults;
-  /** Both are undefined while the storage is closed. */
-  replica(): Pick<Replica, "isVoter" | "isLeader" | "isCaughtUp" | "highWatermark"> | undefined;
-  log(): Pick<StoredLog, "committedEndOffset" | "endOffsetForEpoch"> | undefined;
+interface OpenStorage {
+  readonly replica: RoleStatus;
+  readonly log: Pick<StoredLog, "committedEndOffset" | "endOffsetForEpoch">;
 }
 
 interface Report {
@@ -42,14 +40,21 @@ const MAX_REPORTS = 16;
 const MAX_LEADERLESS_MS = 30_000;
 
 export class PeerWatch {
-  readonly #parts: PeerWatchParts;
+  readonly #faults: Faults;
+  /** Null until the node is open. */
+  #open: OpenStorage | null = null;
   /** By node id. */
   readonly #reports = new SeededMap<number, Report>();
   /** When this controller last led, or kept up with a leader. */
   #ledMs = Number.NEGATIVE_INFINITY;
 
-  constructor(parts: PeerWatchParts) {
-    this.#parts = parts;
+  constructor(faults: Faults) {
+    this.#faults = faults;
+  }
+
+  /** From now on the reports also consider the role and the log of this controller. */
+  onOpen(storage: OpenStorage): void {
+    this.#open = storage;
   }
 
   /** Whether this quorum has stopped working, and a peer belongs to a newer generation that has elected a leader. */
@@ -82,9 +87,8 @@ export class PeerWatch {
     return deadlineMs;
   }
 
-  /** To be called after each batch of events. */
-  settle(nowMs: number): void {
-    const replica = this.#parts.replica();
+  endBatch(nowMs: number): void {
+    const replica = this.#open?.replica;
     if (replica?.isLeader || replica?.isCaughtUp(nowMs)) this.#ledMs = nowMs;
     if (nowMs < this.nextDeadlineMs()) return;
     for (const [id, { expiryMs }] of this.#reports) if (expiryMs <= nowMs) this.#reports.delete(id);
@@ -95,7 +99,7 @@ export class PeerWatch {
     const conflicts: string[] = [];
     const refusals: string[] = [];
     // An observer works without the rights of a voter.
-    const isObserver = this.#parts.replica()?.isVoter === false;
+    const isObserver = this.#open?.replica.isVoter === false;
     for (const [id, { problem }] of [...this.#reports].sort(([a], [b]) => a - b)) {
       if (problem.kind !== "refused") conflicts.push(`controller ${id} ${this.#describe(problem)}`);
       else if (!isObserver) refusals.push(`controller ${id}: ${problem.reason}`);
@@ -105,8 +109,8 @@ export class PeerWatch {
   }
 
   #setFault(name: FaultName, details: readonly string[], nowMs: number): void {
-    if (details.length === 0) this.#parts.faults.clear(name, nowMs);
-    else this.#parts.faults.raise(name, details.join("; "), nowMs);
+    if (details.length === 0) this.#faults.clear(name, nowMs);
+    else this.#faults.raise(name, details.join("; "), nowMs);
   }
 
   #describe(conflict: QuorumConflict): string {
@@ -117,14 +121,14 @@ export class PeerWatch {
   }
 
   #describeLoss(sourceEnd: EpochEnd): string {
-    const log = this.#parts.log();
+    const log = this.#open?.log;
     const own = log?.endOffsetForEpoch(sourceEnd.epoch);
     // The source can end with uncommitted records that this log has replaced. Epoch 0 stands for a part that is cleaned.
     const ownEndOffset = own === undefined || own.epoch === 0 ? sourceEnd.endOffset : own.endOffset;
     const firstOffset = Math.min(sourceEnd.endOffset, ownEndOffset);
     const endOffset = Math.max(
       log?.committedEndOffset ?? 0,
-      this.#parts.replica()?.highWatermark ?? 0,
+      this.#open?.replica.highWatermark ?? 0,
     );
     return endOffset > firstOffset
       ? `lacks the committed offsets ${firstOffset} to ${endOffset - 1} of this controller`

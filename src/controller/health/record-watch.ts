@@ -3,11 +3,12 @@
 import { DamageError } from "../../base/damage-error.ts";
 import { NewerFormatError } from "../../base/malformed-error.ts";
 import type { Replica } from "../../raft/replica.ts";
+import type { RepairStatus, RoleStatus } from "../../raft/replica-views.ts";
 import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import type { Faults } from "./faults.ts";
 
 interface RecordWatchParts {
-  readonly replica: Replica;
+  readonly replica: RoleStatus & RepairStatus & Pick<Replica, "resign">;
   readonly metadata: LocalMetadata;
   readonly faults: Faults;
   readonly storageTasks: { verifySoon(): void };

@@ -7,6 +7,13 @@ import { type Damage, DamageError } from "../../base/damage-error.ts";
 import { isPlausibleEpoch } from "../../raft/epoch-limits.ts";
 import { PeerEndpoints } from "../../raft/membership/peer-endpoints.ts";
 import type { Replica } from "../../raft/replica.ts";
+import type {
+  LeaderHistory,
+  LeaderProgress,
+  RepairStatus,
+  RoleStatus,
+  VoterStatus,
+} from "../../raft/replica-views.ts";
 import { compareEnds } from "../../raft/storage/raft-log.ts";
 import type { Settings } from "../config/settings.ts";
 import type { LocalMetadata } from "../metadata/local-metadata.ts";
@@ -35,7 +42,12 @@ const REPAIR_FAULTS = [
 
 interface StorageWatchParts {
   readonly settings: Settings;
-  readonly replica: Replica;
+  readonly replica: RoleStatus &
+    VoterStatus &
+    LeaderProgress &
+    LeaderHistory &
+    RepairStatus &
+    Pick<Replica, "resign" | "endSoleWait" | "onVoterPosition">;
   readonly metadata: LocalMetadata;
   readonly faults: Faults;
   readonly peerMessages: PeerMessages;

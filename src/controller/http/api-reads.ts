@@ -4,53 +4,32 @@
  */
 
 import * as v from "valibot";
-import { MessageTooLargeError } from "../../base/byte-writer.ts";
-import { ErrorCode, errorName } from "../../base/error-code.ts";
 import { isSteps, type Steps } from "../../base/steps.ts";
 import { flag, type InputOf, int8, shortText } from "../../limits/call-input.ts";
 import { WORK } from "../../limits/limits.ts";
 import { type MemoryBudget, requestMemoryBytes } from "../../limits/memory-budget.ts";
 import { MemoryPool } from "../../limits/memory-pool.ts";
+import type { LeaderProgress } from "../../raft/replica-views.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
-import { exceedsSize } from "../../state/model/text-size.ts";
-import { idsOfBrokersAhead } from "../active/brokers-ahead.ts";
 import { type ApiFailure, CONSISTENCY, type Consistency, type ResultReply } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 import type { RequestIdentity } from "../api/request-identity.ts";
-import { AllowedNames } from "../authorization/allowed-names.ts";
-import type { Caller } from "../authorization/caller.ts";
-import { tokenIdOf } from "../authorization/caller.ts";
-import type { Settings } from "../config/settings.ts";
-import type { QuorumClock } from "../health/quorum-clock.ts";
-import { LostOffsetError, Past, UnreadableOffsetError } from "../history/past.ts";
-import type { ApachePeers } from "../quorum/apache-peers.ts";
-import { notControllerReply } from "../quorum/not-controller.ts";
-import type { QuorumParts } from "../quorum/quorum-description.ts";
-import { describeQuorumForApi } from "../quorum/quorum-description.ts";
+import { type Caller, tokenIdOf } from "../authorization/caller.ts";
 import { MinIsrGauge } from "../reads/min-isr-gauge.ts";
-import { InvalidPositionError } from "../reads/page-position.ts";
-import { PlanCache } from "../reads/plan-cache.ts";
 import { metricsDenial, permissionDenial } from "../reads/read-permissions.ts";
-import {
-  hasOffset,
-  type OffsetConsistency,
-  type ViewAt,
-  viewAtOffset,
-} from "../reads/view-at-offset.ts";
+import { hasOffset, type OffsetConsistency, viewAtOffset } from "../reads/view-at-offset.ts";
 import { SENDER, SENDER_OR_GATEWAY, type Send } from "./call-entry.ts";
 import { type LogReadParts, LogReads } from "./log-reads.ts";
 import { ownerOf, scheduleRead, timingOut } from "./read-scheduling.ts";
-import {
-  METADATA_READ,
-  type MetadataRead,
-  type ReadResult,
-  readDenial,
-  readEntryOf,
-  readMetadata,
-} from "./read-table.ts";
-import { ResultCache } from "./result-cache.ts";
+import { METADATA_READ, type MetadataRead, type ReadResult, readDenial } from "./read-table.ts";
 import { stalledReply } from "./stalled-changes.ts";
+import {
+  type AuthorizedRead,
+  type ReadReply,
+  type ViewReadParts,
+  ViewReads,
+} from "./view-reads.ts";
 import { WaitingRoom } from "./waiting-room.ts";
 import { WatchReads } from "./watch-reads.ts";
 
@@ -77,7 +56,6 @@ export interface Authenticated extends OffsetAndEpoch {
 }
 
 type Read = InputOf<typeof READ_INPUT>;
-type ReadReply = ResultReply<ReadResult> | ApiFailure;
 type Reply = Send<ResultReply<ReadResult>>;
 
 /** A read that waits until this controller has its offset. */
@@ -95,20 +73,12 @@ interface Reader {
   readonly read?: MetadataRead;
 }
 
-interface AuthorizedRead {
-  readonly read: MetadataRead;
-  readonly caller: Caller;
-  readonly nowMs: number;
-}
-
 const COMMITTED: Consistency = { kind: "committed" };
 /** After this time the gateway asks the active controller: a follower may be cut off. */
 const OFFSET_TIMEOUT_MS = 1000;
 
-export interface ReadParts extends LogReadParts, QuorumParts {
-  readonly settings: Settings;
-  readonly clock: QuorumClock;
-  readonly apachePeers: ApachePeers;
+export interface ReadParts extends LogReadParts, ViewReadParts {
+  readonly replica: ViewReadParts["replica"] & LeaderProgress;
   readonly memory: MemoryBudget;
 }
 
@@ -117,38 +87,18 @@ export class ApiReads {
   readonly log: LogReads;
   readonly watches: WatchReads;
   readonly minIsrGauge: MinIsrGauge;
-  readonly #results = new ResultCache();
-  readonly #allowedNames: AllowedNames;
-  readonly #plans: PlanCache;
+  readonly #views: ViewReads;
   readonly #parkedMemory: MemoryPool;
   #parkedReads: ParkedRead[] = [];
 
   constructor(parts: ReadParts) {
     this.#parts = parts;
-    this.#allowedNames = new AllowedNames(parts.settings, parts.metadata);
-    this.#plans = new PlanCache(parts.budget);
     this.#parkedMemory = new MemoryPool(parts.memory.share("parkedReadBytes"));
     const room = new WaitingRoom(WORK.waitingLogReads, this.#parkedMemory);
     this.log = new LogReads(parts, room);
-    this.watches = new WatchReads(parts, {
-      log: this.log,
-      room,
-      afterBarrier: (caller, onFailed, run) =>
-        this.#afterBarrier({ caller }, onFailed, () => void run()),
-    });
+    this.watches = new WatchReads(parts, { log: this.log, room });
+    this.#views = new ViewReads(parts, this.watches.images);
     this.minIsrGauge = new MinIsrGauge(parts);
-  }
-
-  /** Whether this controller leads, or serves the reads of a leader that the gateway cannot call. */
-  get isServing(): boolean {
-    const { leadership, following, apacheLeader } = this.#parts;
-    return leadership.isActive || following !== null || apacheLeader.isServing;
-  }
-
-  /** The end of the records by which a caller is authorized now. */
-  get #checkedEndOffset(): number {
-    const { leadership, metadata } = this.#parts;
-    return leadership.isActive ? metadata.log.endOffset : metadata.committedEndOffset;
   }
 
   authenticate(
@@ -156,9 +106,10 @@ export class ApiReads {
     nowMs: number,
     reply: Send<Authenticated>,
   ): void {
+    const { readSource } = this.#parts;
     // The call may have waited. A former leader refuses every token, and a bridge does not try a refused one again.
-    if (!this.isServing) {
-      reply(notControllerReply(this.#parts.replica));
+    if (!readSource.isServing) {
+      reply(readSource.redirection());
       return;
     }
     const context = { request: "Authenticate", nowMs };
@@ -172,7 +123,7 @@ export class ApiReads {
       reply(refusal.reply);
       return;
     }
-    const checkedEndOffset = this.#checkedEndOffset;
+    const checkedEndOffset = this.#parts.readSource.authorizedEndOffset;
     this.#readCommitted<Authenticated>({ caller }, reply, (_, at) => {
       const isChecked = at.offset < checkedEndOffset;
       const current = isChecked ? caller : this.#parts.authentication.authenticate(sender, context);
@@ -186,20 +137,21 @@ export class ApiReads {
 
   read(request: Read, nowMs: number, reply: Reply): void {
     const { consistency = COMMITTED } = request;
-    const { leadership, replica } = this.#parts;
-    if (leadership.isActive) this.#readAsActive(request, consistency, { nowMs, reply });
-    else if (consistency.kind !== "committed" && consistency.anywhere)
-      this.#readAsFollower(request, consistency, { nowMs, reply });
-    else if (!this.isServing) reply(notControllerReply(replica));
-    else this.#readAsActive({ ...request, requiresProgress: false }, consistency, { nowMs, reply });
+    const { readSource } = this.#parts;
+    const needsSource = consistency.kind === "committed" || !consistency.anywhere;
+    if (!needsSource && !readSource.isLeader)
+      this.#readAnywhere(request, consistency, { nowMs, reply });
+    else if (readSource.isServing) this.#readAtSource(request, consistency, { nowMs, reply });
+    else reply(readSource.redirection());
   }
 
-  #readAsActive(
+  #readAtSource(
     request: Read,
     consistency: Consistency,
     { nowMs, reply }: { readonly nowMs: number; readonly reply: Reply },
   ): void {
-    const stalled = request.requiresProgress === true ? stalledReply(this.#parts, nowMs) : null;
+    const checksProgress = request.requiresProgress === true && this.#parts.readSource.isLeader;
+    const stalled = checksProgress ? stalledReply(this.#parts, nowMs) : null;
     const authorized = stalled === null ? this.#admit(request, nowMs) : new ApiRefusal(stalled);
     if (authorized instanceof ApiRefusal) {
       reply(authorized.reply);
@@ -209,7 +161,7 @@ export class ApiReads {
       this.#scheduleRead(authorized, consistency, reply);
       return;
     }
-    const checkedEndOffset = this.#checkedEndOffset;
+    const checkedEndOffset = this.#parts.readSource.authorizedEndOffset;
     // An offset that is not committed after the read barrier has not been written: `#readAtOffset` refuses it.
     this.#readCommitted<ReadReply>(authorized, reply, (view, at) => {
       // The state may be newer than the one by which the permissions were checked, so a revocation in between must apply.
@@ -217,13 +169,13 @@ export class ApiReads {
       const current = isChecked ? authorized : this.#authorizeAgain(request, nowMs);
       if (current instanceof ApiRefusal) return current.reply;
       return consistency.kind === "committed"
-        ? this.#readView(current, { view, ...at })
+        ? this.#views.read(current, { view, ...at })
         : this.#readAtOffset(current, consistency);
     });
   }
 
   /** Reads at an offset without the leader, or waits until this controller has the offset. */
-  #readAsFollower(
+  #readAnywhere(
     request: Read,
     consistency: OffsetConsistency,
     { nowMs, reply }: { readonly nowMs: number; readonly reply: Reply },
@@ -251,7 +203,7 @@ export class ApiReads {
    * `behind`, and the gateway asks the active controller.
    */
   #refuse({ reply }: ApiRefusal): ApiFailure {
-    const isFinal = this.#parts.leadership.isActive || reply.kind === "throttled";
+    const isFinal = this.#parts.readSource.isLeader || reply.kind === "throttled";
     return isFinal ? reply : this.#behind();
   }
 
@@ -279,47 +231,23 @@ export class ApiReads {
     return { kind: "behind", endOffset, epoch };
   }
 
-  /** A linearizable read: `createReply` runs after a read barrier. `quorate follow` has none, and reads its copy. */
+  /** Runs `createReply` on the newest committed state. See `ReadSource.readCommitted`. */
   #readCommitted<T extends object>(
-    reader: Reader,
+    { caller, read }: Reader,
     reply: Send<T>,
     createReply: (view: MetadataView, at: OffsetAndEpoch) => T | ApiFailure | Steps<T | ApiFailure>,
   ): void {
-    this.#afterBarrier(reader, reply, (view, at) => {
-      const created = createReply(view, at);
-      if (isSteps<T | ApiFailure>(created)) return replying(created, reply);
-      reply(created);
-      return undefined;
-    });
-  }
-
-  #afterBarrier(
-    { caller, read }: Reader,
-    reply: (failure: ApiFailure) => void,
-    run: (view: MetadataView, at: OffsetAndEpoch) => Steps<void> | undefined,
-  ): void {
-    const { leadership, replica, metrics, metadata, following, apacheLeader } = this.#parts;
-    const readCopy = (epoch: number | null): void =>
-      scheduleRead(this.#parts, caller, reply, () => {
-        const at = { offset: metadata.committedEndOffset - 1, epoch: metadata.epoch };
-        if (epoch === null || (epoch === at.epoch && apacheLeader.isServing))
-          return run(metadata.committedView(), at);
-        return void reply(notControllerReply(replica));
-      });
-    if (leadership.active === null) {
-      const onEnd = (refusal: ApiFailure | null) =>
-        refusal === null ? readCopy(replica.epoch) : reply(refusal);
-      if (following !== null) readCopy(null);
-      else apacheLeader.awaitCommitted({ describes: read?.what === "quorum", onEnd });
-      return;
-    }
-    leadership.active.pipeline.read({
+    const { readSource, metrics } = this.#parts;
+    readSource.readCommitted({
       owner: ownerOf(caller),
       onOverload: timingOut(metrics, caller, reply),
-      run,
-      onFailed: (error, message) => {
-        if (error === ErrorCode.NOT_CONTROLLER) reply(notControllerReply(replica));
-        else reply({ kind: "refused", error: errorName(error), message });
+      describesQuorum: read?.what === "quorum",
+      onFailed: reply,
+      run(view, at) {
+        const created = createReply(view, at);
+        if (isSteps<T | ApiFailure>(created)) return replying(created, reply);
+        reply(created);
+        return undefined;
       },
     });
   }
@@ -331,72 +259,19 @@ export class ApiReads {
   }
 
   *#readAtOffset(authorized: AuthorizedRead, consistency: OffsetConsistency): Steps<ReadReply> {
-    // A read of a missing offset gets here only after a read barrier, which `quorate follow` does not have.
-    const isEndConfirmed = this.#parts.following === null;
+    // A read of a missing offset gets here only through `#readCommitted`.
+    const isEndConfirmed = this.#parts.readSource.hasBarrier;
     const view = viewAtOffset(this.#parts.metadata, consistency, { isEndConfirmed });
-    return view instanceof ApiRefusal ? view.reply : yield* this.#readView(authorized, view);
-  }
-
-  *#readView(
-    { read, caller, nowMs }: AuthorizedRead,
-    { view, offset, epoch }: ViewAt,
-  ): Steps<ReadReply> {
-    const { settings, metadata, replica, leadership, budget, following } = this.#parts;
-    const { apacheLeader, apachePeers, idleRuns } = this.#parts;
-    const hasApacheBatches = following !== null || apachePeers.wasMixed;
-    const past = () => new Past(metadata, budget, offset, { idleRuns, hasApacheBatches });
-    const create = () => withinSizeLimit(steps());
-    const steps = () =>
-      readMetadata(read, view, {
-        past,
-        budget,
-        images: this.watches.images,
-        clusterId: settings.document.clusterId,
-        leaderId: replica.leaderId,
-        kraftVersion: replica.kraftVersion,
-        authorizerEnabled: settings.config.authorizerEnabled,
-        nowMs,
-        timeMs: this.#parts.clock.timeMs(nowMs),
-        caller,
-        allowedNames: this.#allowedNames,
-        plans: this.#plans,
-        sessions: leadership.active?.scope.sessions,
-        detector: leadership.active?.scope.detector,
-        aheadIds: () => idsOfBrokersAhead(this.#parts, view, nowMs),
-        counts() {
-          metadata.log.counter.onCommit(metadata.committedEndOffset);
-          return metadata.log.counter.countsAt(offset, () => metadata.committedView(), nowMs);
-        },
-        quorum: () =>
-          (following ?? apacheLeader).quorum() ?? describeQuorumForApi(this.#parts, nowMs),
-      });
-    try {
-      if (!readEntryOf(read).isCached)
-        return { kind: "result", result: yield* create(), offset, epoch };
-      const newest = { offset: metadata.committedEndOffset - 1, epoch: replica.epoch };
-      const state = { ...newest, readOffset: offset, caller };
-      const { result, json } = yield* this.#results.get(read, state, create);
-      return { kind: "result", result, json, offset, epoch };
-    } catch (error) {
-      if (error instanceof UnreadableOffsetError) {
-        const isLost = error instanceof LostOffsetError;
-        return { kind: "offset-refused", message: error.message, isLost, offset, epoch };
-      }
-      if (error instanceof MessageTooLargeError)
-        return { kind: "refused", error: "POLICY_VIOLATION", message: RESULT_TOO_LARGE };
-      if (!(error instanceof InvalidPositionError)) throw error;
-      return { kind: "refused", error: "INVALID_REQUEST", message: "Invalid page_token." };
-    }
+    return view instanceof ApiRefusal ? view.reply : yield* this.#views.read(authorized, view);
   }
 
   /** Replies to parked reads that can be executed now or have timed out. To be called after each event. */
   settle(nowMs: number): void {
     this.#parts.idleRuns.scan();
     this.#settleParkedReads(nowMs);
-    this.#parts.apacheLeader.settle(nowMs);
     this.log.settle(nowMs);
     this.watches.settle(nowMs);
-    this.#plans.settle(nowMs);
+    this.#views.settle(nowMs);
   }
 
   #settleParkedReads(nowMs: number): void {
@@ -416,15 +291,10 @@ export class ApiReads {
   }
 
   nextDeadlineMs(): number {
-    const { idleRuns, apacheLeader } = this.#parts;
-    if (idleRuns.hasWork) return 0;
+    if (this.#parts.idleRuns.hasWork) return 0;
     return this.#parkedReads.reduce(
       (earliest, { deadlineMs }) => Math.min(earliest, deadlineMs),
-      Math.min(
-        this.log.nextDeadlineMs(),
-        this.watches.nextDeadlineMs(),
-        apacheLeader.nextDeadlineMs(),
-      ),
+      Math.min(this.log.nextDeadlineMs(), this.watches.nextDeadlineMs()),
     );
   }
 }
@@ -440,15 +310,4 @@ function authorizeRead(
 ): AuthorizedRead | ApiRefusal {
   if (caller instanceof ApiRefusal) return caller;
   return readDenial(read, caller) ?? { read, caller, nowMs };
-}
-
-/** A reply to the gateway of another machine contains a result twice, and has 32 MiB at most. */
-const MAX_RESULT_BYTES = 12 * 1024 * 1024;
-const RESULT_TOO_LARGE = `The response exceeds ${MAX_RESULT_BYTES} bytes. Divide the request.`;
-
-/** Throws MessageTooLargeError before a result is serialized that repeats too many stored texts. */
-function* withinSizeLimit(steps: Steps<ReadResult>): Steps<ReadResult> {
-  const result = yield* steps;
-  if (exceedsSize(result, MAX_RESULT_BYTES)) throw new MessageTooLargeError();
-  return result;
 }

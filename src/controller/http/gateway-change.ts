@@ -7,7 +7,7 @@ import { Refusal } from "../../base/refusal.ts";
 import { isSteps, type Steps } from "../../base/steps.ts";
 import type { InputOf } from "../../limits/call-input.ts";
 import { requestMemoryBytes } from "../../limits/memory-budget.ts";
-import type { Replica } from "../../raft/replica.ts";
+import type { RoleStatus } from "../../raft/replica-views.ts";
 import type { Decision } from "../../state/model/decision.ts";
 import type { ActiveController } from "../active/active-controller.ts";
 import type { Leadership } from "../active/leadership.ts";
@@ -16,6 +16,7 @@ import type { ApiRefusal } from "../api/api-refusal.ts";
 import { lastCommitted, type OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 import type { RequestIdentity } from "../api/request-identity.ts";
 import { causeOf, type HandlerParts } from "../kafka/handlers/handler.ts";
+import type { LeaderHint } from "../quorum/not-controller.ts";
 import { notControllerReply, refusedWhenAborted } from "../quorum/not-controller.ts";
 import { type Responder, replyToGateway } from "../quorum/responder.ts";
 import type { RequiredAction } from "../reads/read-entry.ts";
@@ -176,7 +177,7 @@ export function activeOf({ leadership }: { readonly leadership: Leadership }): A
 
 /** The responder of a change of the gateway. `replyOf` creates the reply from the response of its decision. */
 export function gatewayResponder<Reply>(
-  replica: Replica,
+  replica: RoleStatus & LeaderHint,
   reply: Send<Reply>,
   replyOf: (response: object, at: OffsetAndEpoch) => Reply | ApiFailure,
 ): Responder {

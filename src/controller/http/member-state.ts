@@ -5,7 +5,7 @@
 
 import * as v from "valibot";
 import { AclOperation } from "../../protocol/acl-vocabulary.ts";
-import type { Replica } from "../../raft/replica.ts";
+import type { RepairStatus, RoleStatus, VoterStatus } from "../../raft/replica-views.ts";
 import { allows, decidingRule } from "../../state/acls/standard-authorizer.ts";
 import type { ApiFailure } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
@@ -23,7 +23,7 @@ import { gatewayCall, SENDER, type Send } from "./call-entry.ts";
 
 export interface MemberParts {
   readonly settings: Settings;
-  readonly replica: Replica;
+  readonly replica: RoleStatus & VoterStatus & RepairStatus;
   readonly metadata: LocalMetadata;
   readonly scheduler: Scheduler;
   readonly authentication: ApiAuthentication;

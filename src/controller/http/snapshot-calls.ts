@@ -4,9 +4,7 @@ import type { WorkBudget } from "../../base/work-budget.ts";
 import { WorkCost } from "../../base/work-budget.ts";
 import type { InputOf } from "../../limits/call-input.ts";
 import { AclOperation } from "../../protocol/acl-vocabulary.ts";
-import type { Replica } from "../../raft/replica.ts";
 import type { Snapshot } from "../../raft/storage/snapshot-store.ts";
-import type { Leadership } from "../active/leadership.ts";
 import type { ApiFailure } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import {
@@ -17,9 +15,7 @@ import {
 } from "../api/snapshots.ts";
 import type { ApiAuthentication } from "../authorization/api-authentication.ts";
 import { onCluster } from "../authorization/authorization.ts";
-import type { ApacheLeader } from "../following/apache-leader.ts";
-import type { Following } from "../following/following.ts";
-import { notControllerReply } from "../quorum/not-controller.ts";
+import type { ReadSource } from "../following/read-source.ts";
 import { permissionDenial } from "../reads/read-permissions.ts";
 import { ownerOfIdentity } from "../requests/request.ts";
 import type { Scheduler } from "../scheduling/scheduler.ts";
@@ -37,13 +33,10 @@ const PART_BYTES = 512 * 1024;
 
 export interface SnapshotParts {
   readonly scheduler: Scheduler;
-  readonly replica: Replica;
-  readonly leadership: Leadership;
+  readonly readSource: ReadSource;
   readonly authentication: ApiAuthentication;
   readonly storageTasks: StorageTasks;
   readonly budget: WorkBudget;
-  readonly following: Following | null;
-  readonly apacheLeader: ApacheLeader;
 }
 
 type SnapshotReply =
@@ -70,9 +63,8 @@ function executeSnapshotCall(
   { sender, action }: InputOf<typeof SNAPSHOT_INPUT>,
   nowMs: number,
 ): SnapshotReply | ApiFailure {
-  const { leadership, replica, authentication, storageTasks } = parts;
-  const isServing = leadership.isActive || parts.following !== null || parts.apacheLeader.isServing;
-  if (!isServing) return notControllerReply(replica);
+  const { readSource, authentication, storageTasks } = parts;
+  if (!readSource.isServing) return readSource.redirection();
   const caller = authentication.authenticate(sender, {
     request: `Snapshot ${action.what}`,
     nowMs,

@@ -3,12 +3,12 @@
 import * as v from "valibot";
 import type { InputOf } from "../../limits/call-input.ts";
 import { AclOperation } from "../../protocol/acl-vocabulary.ts";
-import type { Replica } from "../../raft/replica.ts";
 import type { ApiFailure } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { VerificationReport } from "../api/verification.ts";
 import type { ApiAuthentication } from "../authorization/api-authentication.ts";
 import { onCluster } from "../authorization/authorization.ts";
+import type { LeaderHint } from "../quorum/not-controller.ts";
 import { notControllerReply } from "../quorum/not-controller.ts";
 import { permissionDenial } from "../reads/read-permissions.ts";
 import type { Scheduler } from "../scheduling/scheduler.ts";
@@ -17,7 +17,7 @@ import { gatewayCall, SENDER, type Send } from "./call-entry.ts";
 
 interface VerifyParts {
   readonly scheduler: Scheduler;
-  readonly replica: Replica;
+  readonly replica: LeaderHint;
   readonly authentication: ApiAuthentication;
   readonly verification: Verification;
 }

@@ -5,6 +5,7 @@
 
 import type { Steps } from "../../base/steps.ts";
 import { SIZE, WORK } from "../../limits/limits.ts";
+import type { Leadership } from "../active/leadership.ts";
 import type { ApiFailure } from "../api/api.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { RequestIdentity } from "../api/request-identity.ts";
@@ -12,7 +13,6 @@ import { isBehind, type WatchRead, type WatchReply } from "../api/watch.ts";
 import type { Caller } from "../authorization/caller.ts";
 import type { Settings } from "../config/settings.ts";
 import { Past } from "../history/past.ts";
-import { notControllerReply } from "../quorum/not-controller.ts";
 import { isBroker, permissionDenial, watchAction } from "../reads/read-permissions.ts";
 import { ChangePages } from "../watch/change-pages.ts";
 import { ImagePages } from "../watch/image-pages.ts";
@@ -55,13 +55,13 @@ interface WaitingRead extends Read {
 
 interface WatchParts extends LogReadParts {
   readonly settings: Settings;
+  readonly leadership: Leadership;
 }
 
 /** What watches share with the other reads. */
 interface SharedReading {
-  readonly log: Pick<LogReads, "isServing" | "positionRefusal">;
+  readonly log: Pick<LogReads, "positionRefusal">;
   readonly room: WaitingRoom;
-  afterBarrier(caller: Caller, onFailed: (reply: ApiFailure) => void, run: () => void): void;
 }
 
 export class WatchReads {
@@ -97,20 +97,20 @@ export class WatchReads {
     const position = request.position === null ? null : parsePosition(request.position);
     // A new or a replaced leader may know less than the client.
     if (position === null || this.#isBeyondEnd(position))
-      this.#shared.afterBarrier(caller, reply, () => this.#schedule(read, position));
+      this.#scheduleAfterBarrier(read, position);
     else this.#schedule(read, position);
   }
 
   /** To be called after each event. */
   settle(nowMs: number): void {
-    const { metadata, scheduler, replica } = this.#parts;
-    const { isServing } = this.#shared.log;
+    const { metadata, scheduler, readSource } = this.#parts;
+    const { isServing } = readSource;
     if (isServing && this.nextDeadlineMs() > nowMs) return;
     this.#lowestEndOffset = Number.POSITIVE_INFINITY;
     this.#earliestDueMs = Number.POSITIVE_INFINITY;
     for (const read of this.#waiting.splice(0)) {
       const isCurrent = read.part.position.endOffset >= metadata.committedEndOffset;
-      if (!isServing) this.#end(read, notControllerReply(replica));
+      if (!isServing) this.#end(read, readSource.redirection());
       else if (isCurrent && this.#dueMs(read, read.part) > nowMs) this.#keep(read);
       else scheduler.enqueue({ lane: "read", owner: queueOf(read), run: () => this.#step(read) });
     }
@@ -126,6 +126,17 @@ export class WatchReads {
     return Math.max(endOffset, minCommitEndOffset) > this.#parts.metadata.committedEndOffset;
   }
 
+  #scheduleAfterBarrier(read: Read, position: WatchPosition | null): void {
+    const { readSource, metrics } = this.#parts;
+    readSource.readCommitted({
+      owner: ownerOf(read.caller),
+      onOverload: timingOut(metrics, read.caller, read.reply),
+      describesQuorum: false,
+      run: () => void this.#schedule(read, position),
+      onFailed: read.reply,
+    });
+  }
+
   #schedule(read: Read, position: WatchPosition | null): void {
     const { scheduler, metrics } = this.#parts;
     const { caller, request, reply } = read;
@@ -139,7 +150,8 @@ export class WatchReads {
 
   *#start(read: Read, position: WatchPosition | null): Steps<void> {
     const { request, caller, isOfBroker, reply } = read;
-    if (!this.#shared.log.isServing) return reply(notControllerReply(this.#parts.replica));
+    const { readSource } = this.#parts;
+    if (!readSource.isServing) return reply(readSource.redirection());
     const start = position && this.#checked(read, position);
     if (start instanceof ApiRefusal) return reply(start.reply);
     const wasBehind = isBehind(request.position);
@@ -175,7 +187,8 @@ export class WatchReads {
   *#step(read: WaitingRead): Steps<void> {
     const { part, request } = read;
     const { log } = this.#shared;
-    if (!log.isServing) return this.#end(read, notControllerReply(this.#parts.replica));
+    const { readSource } = this.#parts;
+    if (!readSource.isServing) return this.#end(read, readSource.redirection());
     const committed = this.#committed();
     // Under `quorate follow`, the position may have been beyond the log until now. The next read then gets the refusal.
     const isLost = log.positionRefusal(part.position) !== null;
@@ -221,9 +234,9 @@ export class WatchReads {
     { sender, filter }: Request,
     check: "admit" | "authenticate" = "authenticate",
   ): Caller | ApiRefusal {
-    const { authentication, scheduler, replica, budget } = this.#parts;
+    const { authentication, scheduler, readSource, budget } = this.#parts;
     // A former leader refuses every token.
-    if (!this.#shared.log.isServing) return new ApiRefusal(notControllerReply(replica));
+    if (!readSource.isServing) return new ApiRefusal(readSource.redirection());
     const caller = authentication[check](sender, { request: WATCH, nowMs: scheduler.nowMs });
     if (caller instanceof ApiRefusal) return caller;
     budget.spend(UNITS_PER_TOPIC * (filter.topics?.length ?? 0));

@@ -8,7 +8,7 @@ import type { Prng } from "../../base/prng.ts";
 import type { RequestInit } from "../../protocol/apis.ts";
 import { hasSameEndpoints } from "../../raft/membership/peer-endpoints.ts";
 import type { Voter } from "../../raft/membership/voter-set.ts";
-import type { Replica } from "../../raft/replica.ts";
+import type { RepairStatus, RoleStatus, VoterStatus } from "../../raft/replica-views.ts";
 import { KRAFT_VERSION } from "../../state/features/features.ts";
 import type { Settings } from "../config/settings.ts";
 import type { CloneWatch } from "../health/clone-watch.ts";
@@ -20,7 +20,7 @@ import { missingRegistration, REGISTRATION_CHECK_INTERVAL_MS } from "./own-regis
 
 interface OwnMembershipParts {
   readonly settings: Settings;
-  readonly replica: Replica;
+  readonly replica: RoleStatus & VoterStatus & RepairStatus;
   readonly metadata: LocalMetadata;
   readonly peerMessages: PeerMessages;
   readonly clones: CloneWatch;

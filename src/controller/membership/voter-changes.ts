@@ -10,7 +10,7 @@ import { ZERO_UUID } from "../../base/uuid.ts";
 import { isSameAddress } from "../../raft/membership/peer-endpoints.ts";
 import { type Endpoint, endpointOn, type Voter } from "../../raft/membership/voter-set.ts";
 import { majorityOf } from "../../raft/progress/high-watermark.ts";
-import type { Replica } from "../../raft/replica.ts";
+import type { LeaderProgress, RoleStatus, VoterStatus } from "../../raft/replica-views.ts";
 import type { VoterChange } from "../../raft/voter-change.ts";
 import { KRAFT_FEATURE } from "../../state/features/features.ts";
 import type { Settings } from "../config/settings.ts";
@@ -22,7 +22,7 @@ import { checkIdentity } from "./identity-check.ts";
 
 export interface VoterChangeParts {
   readonly settings: Settings;
-  readonly replica: Replica;
+  readonly replica: RoleStatus & VoterStatus & LeaderProgress;
   readonly metadata: LocalMetadata;
   readonly peerMessages: PeerMessages;
 }

@@ -8,7 +8,7 @@ import type { Sql } from "../../base/sql.ts";
 import { majorityOf } from "../../raft/progress/high-watermark.ts";
 import type { ParkedState } from "../api/parked.ts";
 import { controllerConfig } from "../config/controller-config.ts";
-import { createControllerNode, type OpenNode } from "../controller-node.ts";
+import { createControllerNode, type NodeWithParts } from "../controller-node.ts";
 import type { ControllerParts } from "../controller-parts.ts";
 import {
   COUNT,
@@ -47,12 +47,12 @@ const FIRST_MESSAGE = 2 ** 30;
 const MAX_WAIT_MS = 60_000;
 
 /** Creates a controller that parks, on its database. */
-export function createParkingNode(sql: Sql, options: NodeOptions): OpenNode {
+export function createParkingNode(sql: Sql, options: NodeOptions): NodeWithParts {
   return new ParkingNode(createControllerNode(sql, options), options);
 }
 
-export class ParkingNode implements OpenNode {
-  readonly #node: OpenNode;
+export class ParkingNode implements NodeWithParts {
+  readonly #node: NodeWithParts;
   readonly #idleness: Idleness;
   readonly #messages: PeerMessages;
   #effects: NodeEffect[] = [];
@@ -65,7 +65,7 @@ export class ParkingNode implements OpenNode {
   #hasParked = false;
   #hasLookedForOthers = false;
 
-  constructor(node: OpenNode, { nowMs, properties }: NodeOptions) {
+  constructor(node: NodeWithParts, { nowMs, properties }: NodeOptions) {
     this.#node = node;
     this.#idleness = new Idleness(nowMs);
     this.#messages = new PeerMessages(

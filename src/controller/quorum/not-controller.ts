@@ -9,6 +9,9 @@ import type { Replica } from "../../raft/replica.ts";
 import type { ApiFailure } from "../api/api.ts";
 import type { Responder } from "./responder.ts";
 
+/** What a controller needs to refer a client to the leader. */
+export type LeaderHint = Pick<Replica, "leaderId" | "epoch" | "checkLeader">;
+
 /** Kafka's own text for NOT_CONTROLLER. `leaderId` is -1 while no leader is known. */
 export function notControllerMessage(leaderId: number): string {
   if (leaderId === -1) return "No controller appears to be active.";
@@ -16,13 +19,13 @@ export function notControllerMessage(leaderId: number): string {
 }
 
 /** Refuses a Kafka request because this controller is not active. */
-export function refuseAsNotController(replica: Replica, responder: Responder): void {
+export function refuseAsNotController(replica: LeaderHint, responder: Responder): void {
   replica.checkLeader();
   responder.refuse(ErrorCode.NOT_CONTROLLER, notControllerMessage(replica.leaderId));
 }
 
 /** The `not-controller` reply, with the leader that the gateway should try next. */
-export function notControllerReply(replica: Replica): ApiFailure {
+export function notControllerReply(replica: LeaderHint): ApiFailure {
   replica.checkLeader();
   return { kind: "not-controller", leaderId: replica.leaderId, epoch: replica.epoch };
 }

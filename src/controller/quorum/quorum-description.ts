@@ -4,7 +4,12 @@ import { METADATA_TOPIC } from "../../base/uuid.ts";
 import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
 import { APIS, type ResponseOf } from "../../protocol/apis.ts";
 import { withDefaults } from "../../protocol/codec.ts";
-import type { Replica } from "../../raft/replica.ts";
+import type {
+  LeaderHistory,
+  LeaderProgress,
+  RoleStatus,
+  VoterStatus,
+} from "../../raft/replica-views.ts";
 import type { ControllerEndpoint } from "../api/controller-facts.ts";
 import type { QuorumDescription, QuorumReplica } from "../api/read-result.ts";
 import type { Settings } from "../config/settings.ts";
@@ -14,7 +19,7 @@ import { bootstrapEndpointsOf } from "./hosted-quorum.ts";
 
 export interface QuorumParts {
   readonly settings: Settings;
-  readonly replica: Replica;
+  readonly replica: RoleStatus & VoterStatus & LeaderProgress & LeaderHistory;
   readonly metadata: LocalMetadata;
   readonly elections: ElectionHistory;
   readonly budget: WorkBudget;
@@ -44,7 +49,7 @@ export function describeQuorumForApi(
 
 /** The addresses of the voters on the listener that controllers use. */
 export function voterEndpoints(
-  quorum: Pick<Replica, "voters" | "endpointOf">,
+  quorum: Pick<VoterStatus, "voters" | "endpointOf">,
 ): ControllerEndpoint[] {
   return quorum.voters().flatMap(({ id }) => {
     const endpoint = quorum.endpointOf(id);
@@ -67,7 +72,7 @@ export function quorumReplica(state: ReplicaState): QuorumReplica {
 
 /** The voters and observers as this controller sees them, in the newest version of the DescribeQuorum response. */
 export function describeQuorum(
-  replica: Pick<Replica, "describeQuorum">,
+  replica: Pick<LeaderProgress, "describeQuorum">,
   nowMs: number,
 ): ResponseOf<"describeQuorum"> {
   const version = APIS.describeQuorum.response.maxVersion;

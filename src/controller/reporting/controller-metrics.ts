@@ -6,7 +6,7 @@
 import { LatencyHistogram } from "../../base/latency-histogram.ts";
 import { newLimitCounts } from "../../limits/limit-counts.ts";
 import type { ApiName } from "../../protocol/apis.ts";
-import type { Replica } from "../../raft/replica.ts";
+import type { RoleStatus } from "../../raft/replica-views.ts";
 import { FENCING_CAUSES } from "../../state/brokers/broker-departures.ts";
 import { SampledStat } from "./sampled-stat.ts";
 
@@ -63,13 +63,13 @@ export class ControllerMetrics {
   }
 
   /** To be called after each event, with the end offset of the log. */
-  observe(replica: Replica, endOffset: number, nowMs: number): void {
+  observe(replica: RoleStatus, endOffset: number, nowMs: number): void {
     this.#observeElection(replica, nowMs);
     this.#observeLog(replica.isLeader, endOffset, nowMs);
     if (this.#uncommitted.length > 0) this.#observeCommit(replica, nowMs);
   }
 
-  #observeElection({ role, leaderId, epoch }: Replica, nowMs: number): void {
+  #observeElection({ role, leaderId, epoch }: RoleStatus, nowMs: number): void {
     if (role === "prospective" || role === "candidate") {
       this.#electionStartMs ??= nowMs;
     } else if (this.#electionStartMs !== null && (role === "leader" || role === "follower")) {
@@ -99,7 +99,7 @@ export class ControllerMetrics {
     }
   }
 
-  #observeCommit({ isLeader, highWatermark }: Replica, nowMs: number): void {
+  #observeCommit({ isLeader, highWatermark }: RoleStatus, nowMs: number): void {
     if (!isLeader) {
       this.#uncommitted = [];
       return;

@@ -9,13 +9,14 @@ import { complete, type Steps } from "../../base/steps.ts";
 import type { MemoryBudget } from "../../limits/memory-budget.ts";
 import { MemoryPool } from "../../limits/memory-pool.ts";
 import { AclOperation } from "../../protocol/acl-vocabulary.ts";
-import type { Replica } from "../../raft/replica.ts";
+import type { RoleStatus } from "../../raft/replica-views.ts";
 import { isRoutineHeartbeat } from "../../state/brokers/decide-broker-heartbeat.ts";
 import { departureContext } from "../active/broker-monitor.ts";
 import { ApiRefusal } from "../api/api-refusal.ts";
 import type { ApiAuthentication } from "../authorization/api-authentication.ts";
 import { onCluster } from "../authorization/authorization.ts";
 import type { Caller } from "../authorization/caller.ts";
+import type { LeaderHint } from "../quorum/not-controller.ts";
 import {
   notControllerMessage,
   notControllerReply,
@@ -30,7 +31,7 @@ import { type AuditParts, auditingResponder } from "./request-audit.ts";
 import { WaitingLines } from "./waiting-lines.ts";
 
 interface DispatcherParts extends AuditParts, RateParts {
-  readonly replica: Replica;
+  readonly replica: RoleStatus & LeaderHint;
   readonly authentication: ApiAuthentication;
   readonly memory: MemoryBudget;
 }

@@ -16,7 +16,7 @@ interface SchedulerParts {
 export class Scheduler {
   readonly #parts: SchedulerParts;
   readonly #tasks: TaskQueue;
-  /** The time of the current event, which the node sets. A task that began earlier appends its records with this time. */
+  /** The time of the current event. A task that began earlier appends its records with this time. */
   nowMs: number;
   #isWorking = false;
   /** End (exclusive) of the last appended records on which the requests of brokers depend. */
@@ -29,6 +29,10 @@ export class Scheduler {
   constructor(parts: SchedulerParts, nowMs: number) {
     this.#parts = parts;
     this.#tasks = new TaskQueue(parts.budget);
+    this.nowMs = nowMs;
+  }
+
+  beginBatch(nowMs: number): void {
     this.nowMs = nowMs;
   }
 

@@ -76,8 +76,7 @@ export class StorageTasks {
     this.#parts.verification.verifySoon();
   }
 
-  /** To be called once after each batch of events. */
-  settle(nowMs: number): void {
+  endBatch(nowMs: number): void {
     this.#storm.settle(nowMs);
     this.generator.settle(nowMs);
     this.#cleaner.settle(nowMs);

@@ -12,7 +12,10 @@ import type {
   VerifiedCredentials,
 } from "../../../src/controller/api/request-identity.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
-import { createControllerNode, type OpenNode } from "../../../src/controller/controller-node.ts";
+import {
+  createControllerNode,
+  type NodeWithParts,
+} from "../../../src/controller/controller-node.ts";
 import type { ControllerParts } from "../../../src/controller/controller-parts.ts";
 import type { ConnectionSource } from "../../../src/controller/kafka/kafka-connection.ts";
 import type { NodeEffect, NodeEvent, NodeOptions } from "../../../src/controller/node-event.ts";
@@ -40,7 +43,7 @@ const VALIDATED_LONG_AGO = { principal: "User:nobody", offset: -1 };
 
 interface Member {
   sql: NodeSql;
-  node: OpenNode | null;
+  node: NodeWithParts | null;
   /** The number of starts and stops, so that messages to a previous process are dropped. */
   incarnation: number;
   /** How far its clock is ahead of `Cluster.nowMs`. */

@@ -9,7 +9,10 @@ import { randomUuid, type Uuid } from "../../../src/base/uuid.ts";
 import { controllerTasks } from "../../../src/controller/active/controller-tasks.ts";
 import type { TaskName } from "../../../src/controller/active/periodic-tasks.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
-import { createControllerNode, type OpenNode } from "../../../src/controller/controller-node.ts";
+import {
+  createControllerNode,
+  type NodeWithParts,
+} from "../../../src/controller/controller-node.ts";
 import type { ControllerParts } from "../../../src/controller/controller-parts.ts";
 import type { MetadataRead } from "../../../src/controller/http/read-table.ts";
 import type { NodeEvent } from "../../../src/controller/node-event.ts";
@@ -55,7 +58,7 @@ export class LargeCluster {
   nowMs = 1_700_000_000_000;
   #sql = new CountingSql();
   readonly #options: LargeClusterOptions;
-  #node: OpenNode;
+  #node: NodeWithParts;
   readonly #splitter = new FrameSplitter(64 * 1024 * 1024);
   readonly #prng: Prng;
   readonly #clusterId: Uuid;
@@ -343,7 +346,7 @@ export class LargeCluster {
     }
   }
 
-  #open(): OpenNode {
+  #open(): NodeWithParts {
     const options = {
       controllerId: 1,
       seed: new Uint8Array(16),

@@ -8,10 +8,10 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
     description: "a follower sends its next fetch before the records of the last one are on disk",
     patches: [
       {
-        file: "src/controller/controller-node.ts",
-        find: "this.#outbox.push(this.#addressed(this.#peerCalls.begin(effect, parts)));",
+        file: "src/controller/open-node.ts",
+        find: "this.#outbox.push(addressed(this.#peerCalls.begin(effect, parts), this));",
         replace:
-          "this.#outbox.pushBeforeWrite(this.#addressed(this.#peerCalls.begin(effect, parts)));",
+          "this.#outbox.pushBeforeWrite(addressed(this.#peerCalls.begin(effect, parts), this));",
       },
     ],
   },

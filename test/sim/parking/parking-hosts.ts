@@ -2,7 +2,7 @@
 
 import type { ParkedState } from "../../../src/controller/api/parked.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
-import type { OpenNode } from "../../../src/controller/controller-node.ts";
+import type { NodeWithParts } from "../../../src/controller/controller-node.ts";
 import type { NodeEvent, NodeOptions } from "../../../src/controller/node-event.ts";
 import type { Disk } from "../storage/disk.ts";
 import type { ControllerHost } from "../world/controller-host.ts";
@@ -16,7 +16,7 @@ export class ParkingHosts {
   /** The hosts whose last start was a wake. */
   readonly #woken = new Set<ControllerHost>();
   /** The time at which each node last served a client, on its own clock. */
-  readonly #servedMs = new WeakMap<OpenNode, number>();
+  readonly #servedMs = new WeakMap<NodeWithParts, number>();
   #isWaking = false;
   /** The number of wakes so far. */
   wakes = 0;
@@ -30,7 +30,7 @@ export class ParkingHosts {
   }
 
   /** The node itself, unless the plan parks. */
-  wrap(host: ControllerHost, node: OpenNode, options: NodeOptions): OpenNode {
+  wrap(host: ControllerHost, node: NodeWithParts, options: NodeOptions): NodeWithParts {
     if (this.#world.plan.parkIdleMs === undefined) return node;
     const handle = node.handle.bind(node);
     const parking = new host.build.parkingCode.ParkingNode(node, options);

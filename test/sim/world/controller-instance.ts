@@ -2,7 +2,7 @@
 
 import type { WorkBudget } from "../../../src/base/work-budget.ts";
 import type { ParkedReplies } from "../../../src/controller/api/parked.ts";
-import type { OpenNode } from "../../../src/controller/controller-node.ts";
+import type { NodeWithParts } from "../../../src/controller/controller-node.ts";
 import type { NodeEffect, NodeEvent, NodeOptions } from "../../../src/controller/node-event.ts";
 import type { Database, sqlDatabase } from "../../../src/controller/node-stores.ts";
 import type { ParkedController } from "../../../src/controller/parking/parked-controller.ts";
@@ -22,7 +22,7 @@ const MAX_BATCH_EVENTS = 256;
 /** The version of the code that a controller runs. */
 export interface Build {
   readonly name: string;
-  readonly QuorumNode: new (database: Database, options: NodeOptions) => OpenNode;
+  readonly QuorumNode: new (database: Database, options: NodeOptions) => NodeWithParts;
   readonly sqlDatabase: typeof sqlDatabase;
   readonly renumbering: typeof renumbering;
   readonly ListenerHistory: typeof ListenerHistory;
@@ -45,7 +45,7 @@ export interface Output {
 export class ControllerInstance {
   readonly host: ControllerHost;
   readonly number: number;
-  readonly node: OpenNode;
+  readonly node: NodeWithParts;
   #clockMs: number;
   readonly queue: NodeEvent[] = [];
   readonly outputs: Output[] = [];

@@ -1,7 +1,7 @@
 /** Creates a controller on the disk of a host: on the stores in memory, or on the SQL stores if the disk has a database. */
 
 import type { WorkBudget } from "../../../src/base/work-budget.ts";
-import type { OpenNode } from "../../../src/controller/controller-node.ts";
+import type { NodeWithParts } from "../../../src/controller/controller-node.ts";
 import type { NodeOptions } from "../../../src/controller/node-event.ts";
 import { MirroredDatabase, type MirrorOptions } from "../damage/mirrored-database.ts";
 import { SavepointDatabase } from "../damage/savepoint-database.ts";
@@ -15,7 +15,7 @@ import type { World } from "./world.ts";
 const NO_BUFFER = { rows: 1, bytes: 1, records: 1 };
 
 export interface CreatedNode {
-  readonly node: OpenNode;
+  readonly node: NodeWithParts;
   /** Only for stores in memory that buffer rows. */
   readonly writeBehind: WriteBehindState | null;
   /** Counts the accesses of the log and the state in the current event. */

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { ApiReply } from "../../../src/controller/call-table.ts";
 import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
-import { type OpenNode, QuorumNode } from "../../../src/controller/controller-node.ts";
+import { type NodeWithParts, QuorumNode } from "../../../src/controller/controller-node.ts";
 import type { NodeEvent } from "../../../src/controller/node-event.ts";
 import { AclOperation } from "../../../src/protocol/acl-vocabulary.ts";
 import { readBatch } from "../../../src/protocol/record-batch.ts";
@@ -83,7 +83,7 @@ test("a controller without a majority does not respond that a topic already exis
 test("a stale instance of a sole controller does not serve reads from memory", () => {
   const disk = new Disk();
   const { document } = new Cluster({ seed: 7, controllers: 1 });
-  const start = (instance: number): OpenNode => {
+  const start = (instance: number): NodeWithParts => {
     disk.begin();
     const options = { controllerId: 1, seed: new Uint8Array(16).fill(instance), nowMs: 1000 };
     const properties = { "quorate.start.wait.ms": "0" };
@@ -98,7 +98,7 @@ test("a stale instance of a sole controller does not serve reads from memory", (
     disk.commit();
     return node;
   };
-  const handle = (node: OpenNode, event: NodeEvent): ApiReply | undefined => {
+  const handle = (node: NodeWithParts, event: NodeEvent): ApiReply | undefined => {
     disk.begin();
     const [effect] = node.handle([event], 2000);
     disk.commit();

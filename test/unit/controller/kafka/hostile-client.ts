@@ -9,7 +9,10 @@ import { Prng } from "../../../../src/base/prng.ts";
 import { randomUuid, type Uuid } from "../../../../src/base/uuid.ts";
 import type { FormatDocument } from "../../../../src/controller/api/format-document.ts";
 import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
-import { createControllerNode, type OpenNode } from "../../../../src/controller/controller-node.ts";
+import {
+  createControllerNode,
+  type NodeWithParts,
+} from "../../../../src/controller/controller-node.ts";
 import { SERVED_APIS } from "../../../../src/controller/kafka/served-apis.ts";
 import { APIS, type ApiName } from "../../../../src/protocol/apis.ts";
 import { encode } from "../../../../src/protocol/codec.ts";
@@ -58,7 +61,7 @@ const DIRS = BROKERS.map((id) =>
 
 export class HostileClient {
   readonly sql = new NodeSql();
-  readonly #node: OpenNode;
+  readonly #node: NodeWithParts;
   readonly #prng: Prng;
   readonly #document: FormatDocument;
   /** Generated request bodies, by API and version. */
@@ -190,7 +193,7 @@ export class HostileClient {
     this.#handle({ kind: "tick" });
   }
 
-  #handle(event: Parameters<OpenNode["handle"]>[0][number]): void {
+  #handle(event: Parameters<NodeWithParts["handle"]>[0][number]): void {
     const effects = this.sql.transactionSync(() => this.#node.handle([event], this.nowMs));
     for (const effect of effects) {
       if (effect.kind === "write" && effect.connectionId === this.#connectionId) {
