@@ -14,9 +14,9 @@ import {
 import { majorityOf } from "./progress/high-watermark.ts";
 import type { ObserverGuard } from "./progress/observer-guard.ts";
 import { ParkedFetches } from "./progress/parked-fetches.ts";
+import { ReadBarrierIds } from "./progress/read-barrier-ids.ts";
 import { type Leader, QuorumState } from "./quorum-state.ts";
 import { RaftOutbox } from "./raft-outbox.ts";
-import { ReadBarrierIds } from "./read-barrier-ids.ts";
 import { type EpochLeader, type RoleCause, RoleHistory } from "./role-history.ts";
 import type { ElectionStore } from "./storage/election-store.ts";
 import type { RaftLog } from "./storage/raft-log.ts";
