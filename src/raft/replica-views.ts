@@ -6,7 +6,7 @@
 import type { Refusal } from "../base/refusal.ts";
 import type { RequestOf, ResponseInit } from "../protocol/apis.ts";
 import type { Rejection } from "./eligibility.ts";
-import type { Endpoint, Voter } from "./membership/voter-set.ts";
+import type { Endpoint, ReplicaKey, Voter } from "./membership/voter-set.ts";
 import type { ReplicaProgress } from "./progress/leader-progress.ts";
 import type { Role } from "./quorum-state.ts";
 import type { EpochLeader, LeaderChange, RoleCause } from "./role-history.ts";
@@ -60,6 +60,8 @@ export interface LeaderProgress {
   progressOf(id: number): readonly Readonly<ReplicaProgress>[];
   /** Whether this replica leads, and `voter` had its committed log within the fetch timeout. */
   keepsUp(voter: Voter, nowMs: number): boolean;
+  /** Whether this replica leads, and `observer` is a removed voter that no longer runs. */
+  hasLeft(observer: ReplicaKey, nowMs: number): boolean;
   /**
    * The lowest end offset of the logs of all observers that have fetched since `sinceMs`. Infinity when there are none, and
    * when this replica is not the leader.

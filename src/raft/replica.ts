@@ -46,7 +46,7 @@ import type { Rejection, VoterPosition } from "./eligibility.ts";
 import { onCheckedLeader } from "./fetching.ts";
 import { checkLeaderSoon } from "./leader-check.ts";
 import { appendAsLeader, resign, uncommittedSinceMs } from "./leading.ts";
-import type { Endpoint, Voter } from "./membership/voter-set.ts";
+import type { Endpoint, ReplicaKey, Voter } from "./membership/voter-set.ts";
 import { serveParked } from "./on-fetch.ts";
 import type { ReplicaProgress } from "./progress/leader-progress.ts";
 import type { Role } from "./quorum-state.ts";
@@ -70,6 +70,7 @@ import { ownCandidacy, type WithholdReason, withholdReason } from "./vote-rules.
 import {
   changeVoters,
   hasCommittedVoters,
+  hasLeft,
   keepsUp,
   upgradeVoters,
   type VoterChange,
@@ -328,6 +329,11 @@ export class Replica
   keepsUp(voter: Voter, nowMs: number): boolean {
     this.#core.nowMs = nowMs;
     return keepsUp(this.#core, voter);
+  }
+
+  hasLeft(observer: ReplicaKey, nowMs: number): boolean {
+    this.#core.nowMs = nowMs;
+    return hasLeft(this.#core, observer);
   }
 
   lowestObserverOffset(sinceMs: number): number {

@@ -120,6 +120,20 @@ export function keepsUp(
 }
 
 /**
+ * Whether this replica leads, and an observer is a removed voter that no longer runs: it has not
+ * fetched within the fetch timeout, or the voter that has its id now has fetched after it.
+ */
+export function hasLeft(core: Core, observer: ReplicaKey): boolean {
+  const { role } = core.quorumState;
+  if (role.kind !== "leader" || !core.voters.wasRemoved(observer)) return false;
+  const lastFetchOf = (key: ReplicaKey): number => role.progress.get(key)?.lastFetchMs ?? -1;
+  const lastFetchMs = lastFetchOf(observer);
+  const successor = core.voters.byId(observer.id);
+  if (successor !== undefined && lastFetchOf(successor) > lastFetchMs) return true;
+  return lastFetchMs < core.nowMs - core.timeouts.fetchTimeoutMs;
+}
+
+/**
  * Refuses a change if the new voter, or a majority of the new set, is not caught up. The new set takes effect at once
  * and has to commit its own record, so without a caught-up majority all commits would stop. A new voter that is behind
  * can also raise the size of the majority without helping to reach it.

@@ -79,6 +79,8 @@ test(
     await step("replace the leader 1", () => replaceLeader(1, 5), "3:2 4:3 5:1");
     await step("replace the leader 3", () => replaceLeader(3, 6), "4:3 5:1 6:0");
     await step("replace the storage of the leader 6", () => replaceLeader(6, 6), "4:3 5:1 6:0");
+    const { observers } = (await client.quorum.get()).value;
+    expect(observers.filter(({ replica_id: id }) => id === 6)).toEqual([]);
     await step("add 7", () => changes.add(7), "4:3 5:1 6:0 7:2");
     await step("add 8", () => changes.add(8), "4:3 5:1 6:0 7:2 8:4");
     await step("remove 4", () => changes.remove(4), "5:1 6:0 7:2 8:4");

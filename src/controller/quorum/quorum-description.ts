@@ -33,6 +33,10 @@ export function describeQuorumForApi(
   budget.spend(3 * WorkCost.REPLICA * replica.trackedReplicaCount);
   const { topics } = describeQuorum(replica, nowMs);
   const partition = topics[0]?.partitions[0];
+  // DescribeQuorum lists a removed voter for five minutes after its last fetch, as Apache's does.
+  const observers = (partition?.observers.map(quorumReplica) ?? []).filter(
+    ({ replicaId: id, directoryId }) => !replica.hasLeft({ id, directoryId }, nowMs),
+  );
   return {
     leaderId: replica.leaderId,
     leaderEpoch: replica.epoch,
@@ -40,7 +44,7 @@ export function describeQuorumForApi(
     elections: elections.upTo(replica.highWatermark, metadata.log),
     lastLeaderChange: replica.lastLeaderChange,
     voters: partition?.currentVoters.map(quorumReplica) ?? [],
-    observers: partition?.observers.map(quorumReplica) ?? [],
+    observers,
     endpoints: voterEndpoints(replica),
     bootstrapEndpoints: bootstrapEndpointsOf(settings.document),
     hasCommittedVoters: replica.hasCommittedVoters,

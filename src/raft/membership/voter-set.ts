@@ -42,11 +42,16 @@ export function endpointOn(
   return voter?.endpoints.find(({ name }) => name.toUpperCase() === wanted);
 }
 
+/** More than are removed within the five minutes for which a leader remembers an observer. */
+const MAX_REMOVED_VOTERS = 64;
+
 export class VoterSet {
   readonly #bootstrap: readonly Voter[];
   readonly #snapshots: Snapshots;
   #voters: readonly Voter[];
   #sourceOffset = -1;
+  /** The voters that were removed last, as far as this replica has seen that since its start. */
+  #removed: readonly Voter[] = [];
 
   constructor(bootstrap: readonly Voter[], log: RaftLog, snapshots: Snapshots) {
     this.#snapshots = snapshots;
@@ -83,6 +88,11 @@ export class VoterSet {
     return voter !== undefined && isReplicaOf(voter, replica);
   }
 
+  /** Whether the replica is among the voters that were removed last. It may be a voter again. */
+  wasRemoved(replica: ReplicaKey): boolean {
+    return this.#removed.some((voter) => isReplicaOf(voter, replica));
+  }
+
   /** The key under which the leader tracks a replica: without the directory id for a voter of a static quorum. */
   keyOf(replica: ReplicaKey): ReplicaKey {
     const isStatic = this.byId(replica.id)?.directoryId === ZERO_UUID;
@@ -93,6 +103,8 @@ export class VoterSet {
   onAppend(batch: Batch): void {
     const voters = batch.control ? votersIn(batch) : null;
     if (voters === null) return;
+    const removed = this.#voters.filter(({ id }) => !voters.some((voter) => voter.id === id));
+    this.#removed = [...this.#removed, ...removed].slice(-MAX_REMOVED_VOTERS);
     this.#voters = voters;
     this.#sourceOffset = batch.baseOffset;
   }

@@ -5,6 +5,7 @@ import { readStatus } from "../../../cli/inspection/status.ts";
 import { VoterChanges } from "../../../cli/quorum/voter-changes.ts";
 import { listVoters } from "../../../cli/quorum/voter-state.ts";
 import { verifyQuorum } from "../../../cli/restore/verify-command.ts";
+import { describeQuorum } from "../../../src/controller/quorum/quorum-description.ts";
 import { LiveGateway } from "../gateway/live-gateway.ts";
 import { quorumOf } from "./voter-quorum.ts";
 
@@ -135,6 +136,44 @@ test("status and verify fail with the remedy until the new directory of a contro
   ]);
   await changes.replace(id, id);
   expect(await findings()).toMatchObject({ health: "healthy", unequal: [] });
+});
+
+/** The observers in the HTTP API, in the status, in the metrics, and in DescribeQuorum. */
+async function observersOf({ client, cluster }: ReturnType<typeof quorumOf>) {
+  const { value: metrics } = await client.gateway.metrics();
+  const { topics } = describeQuorum(cluster.parts(cluster.leader()).replica, cluster.nowMs);
+  return {
+    api: (await client.quorum.get()).value.observers.map(({ replica_id: id }) => id),
+    status: (await readStatus(client)).lines.filter((line) => line.includes("observer")).length,
+    metric: Number(/_number_of_observers\{.*\} (\d+)/.exec(metrics)?.[1]),
+    kafka: topics[0]?.partitions[0]?.observers.map(({ replicaId }) => replicaId),
+  };
+}
+
+test("the directory of a replaced voter is an observer only in Kafka's protocol", async () => {
+  const quorum = quorumOf(3, 3);
+  const { gateway, cluster, client, changes, directories } = quorum;
+  const id = quorum.follower();
+  // As on Cloudflare, the voter runs until it is removed.
+  await client.quorum.removeVoter(id);
+  gateway.kill(id);
+  directories.set(id, NEW_DIRECTORY);
+  cluster.replaceDisk(id);
+  gateway.revive(id);
+  await changes.add(id);
+  expect(await observersOf(quorum)).toEqual({ api: [], status: 0, metric: 0, kafka: [id] });
+});
+
+test.each(["follower", "leader"])("a removed %s is an observer until it stops", async (role) => {
+  const quorum = quorumOf(3, 3);
+  const { gateway, cluster, changes } = quorum;
+  const id = role === "leader" ? cluster.leader() : quorum.follower();
+  await changes.remove(id);
+  cluster.run(10_000);
+  expect(await observersOf(quorum)).toEqual({ api: [id], status: 1, metric: 1, kafka: [id] });
+  gateway.kill(id);
+  cluster.run(3000);
+  expect(await observersOf(quorum)).toEqual({ api: [], status: 0, metric: 0, kafka: [id] });
 });
 
 test("the list and the status show a controller that observes, and a voter that has just stopped does not count", async () => {
