@@ -6,8 +6,8 @@ import { isLoopbackName } from "../../workers/gateway/auth/access.ts";
 import { type Facts, type MeasuredFacts, Missing } from "./facts.ts";
 import {
   controllersText,
-  critical,
   type Finding,
+  healthFindings,
   notApplicable,
   notChecked,
   type Outcome,
@@ -18,12 +18,13 @@ import {
 
 type Placement = readonly (readonly [id: number, place: string])[];
 
-export function checkQuorum({ quorum: { leaderId, uptimesMs, stall, problems } }: Facts): Outcome {
+export function checkQuorum(facts: Facts): Outcome {
+  const { leaderId, uptimesMs } = facts.quorum;
   const uptimes = [...uptimesMs].map(([id, ms]) => `${id}: ${duration(ms)}`);
   const leader = leaderId === null ? "no leader" : `controller ${leaderId} leads`;
   return {
     observed: uptimes.length === 0 ? leader : `${leader}; uptime of ${uptimes.join(", ")}`,
-    findings: [...(stall === null ? [] : [critical(stall)]), ...problems.map(warning)],
+    findings: healthFindings(facts, "controllers"),
   };
 }
 

@@ -6,14 +6,13 @@ import { isIP } from "node:net";
 import { join } from "node:path";
 import { connect } from "node:tls";
 import { QuorateError } from "../../client/http/quorate-error.ts";
+import { unlessUnavailable, whyUnavailable } from "../../client/http/unavailable.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
-import { faultSentence, faultsOfMembers, faultsOfMetrics } from "../../client/sentences/faults.ts";
-import { withholdSentences } from "../../client/sentences/withheld-votes.ts";
+import { faultsOfMembers, faultsOfMetrics } from "../../client/sentences/faults.ts";
 import { explain } from "../../host/output/explain.ts";
 import { readBackupHeader } from "../../host/restore/sources/backup-file.ts";
 import { INTERNAL_TOPICS } from "../../src/state/model/topic-name.ts";
 import { metricByController } from "../command/controllers.ts";
-import { commitProblem, lagProblems, unlessUnavailable } from "../inspection/quorum-health.ts";
 import {
   type BackupFiles,
   type Certificate,
@@ -90,7 +89,7 @@ async function metricsAfterWaking(client: QuorateClient): Promise<string> {
 
 async function readQuorum(client: QuorateClient, metrics: string): Promise<QuorumFacts> {
   const members = (await unlessUnavailable(client.quorum.listMembers().first()))?.value;
-  const stall = await commitProblem(client);
+  const stall = await whyUnavailable(client.gateway.isReady());
   // Without a leader this request would wait for an election.
   const described = stall === null ? await unlessUnavailable(client.quorum.get()) : null;
   const quorum = described?.value;
@@ -98,15 +97,12 @@ async function readQuorum(client: QuorateClient, metrics: string): Promise<Quoru
   const faults = members === undefined ? faultsOfMetrics(metrics) : faultsOfMembers(members);
   return {
     leaderId: quorum?.leader_id ?? null,
-    stoppedIds: faults.flatMap((one) => (one.name === "timers-stopped" ? one.controllerId : [])),
     hosts: new Map(quorum?.endpoints.map(({ controller_id: id, host }) => [id, host])),
     uptimesMs: new Map([...uptimes].map(([id, seconds]) => [id, Math.round(seconds * 1000)])),
     stall: stall ?? (quorum === undefined ? "The active controller has stopped responding." : null),
-    problems: [
-      ...faults.map(faultSentence),
-      ...(members && quorum ? lagProblems(quorum, members) : []),
-      ...(members && !quorum ? withholdSentences(members) : []),
-    ],
+    faults,
+    members: members ?? null,
+    description: quorum ?? null,
   };
 }
 

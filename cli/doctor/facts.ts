@@ -3,9 +3,13 @@
 import type {
   KafkaBroker,
   KafkaClusterCounts,
+  KafkaQuorum,
   KafkaQuorumDiagnostics,
+  KafkaQuorumMemberList,
   KafkaReplicaCounts,
 } from "../../client/generated/types.ts";
+import type { NamedFault } from "../../client/sentences/faults.ts";
+import type { BrokerFacts, PartitionCounts } from "../../client/sentences/health.ts";
 
 export type Diagnostics = Omit<KafkaQuorumDiagnostics, "kind" | "metadata" | "cluster_id">;
 export type Probe = NonNullable<Diagnostics["voters"][number]["probe"]>;
@@ -28,10 +32,11 @@ export interface QuorumFacts {
   readonly uptimesMs: ReadonlyMap<number, number>;
   /** Why the cluster is not ready; null if it is. */
   readonly stall: string | null;
-  /** The lines with which `quorate status` ends. */
-  readonly problems: readonly string[];
-  /** The controllers with the fault `timers-stopped`. */
-  readonly stoppedIds: readonly number[];
+  readonly faults: readonly NamedFault[];
+  /** Null if no controller can list them. */
+  readonly members: KafkaQuorumMemberList | null;
+  /** Null without an active controller. */
+  readonly description: KafkaQuorum | null;
 }
 
 export interface Certificate {
@@ -56,14 +61,8 @@ export interface BackupFiles {
 }
 
 export interface PartitionFacts {
-  readonly counts: Pick<
-    KafkaClusterCounts,
-    "partitions" | "offline_partitions" | "under_min_isr_partitions" | "at_min_isr_partitions"
-  >;
-  readonly brokers: readonly Pick<
-    KafkaBroker,
-    "broker_id" | "rack" | "maintenance" | "failed_log_dirs" | "can_check_listeners"
-  >[];
+  readonly counts: PartitionCounts & Pick<KafkaClusterCounts, "partitions">;
+  readonly brokers: readonly (BrokerFacts & Pick<KafkaBroker, "rack" | "can_check_listeners">)[];
   /** Absent if they were not needed, or could not be read. */
   readonly replicaCounts?: KafkaReplicaCounts["brokers"];
   /** 0 with fewer than two racks. */

@@ -1,6 +1,7 @@
 // The result of one check, and the parts of it that several checks have in common.
 
-import type { Diagnostics, Probe } from "./facts.ts";
+import { type HealthFinding, judgeHealth } from "../../client/sentences/health.ts";
+import { type Diagnostics, type Facts, Missing, type Probe } from "./facts.ts";
 
 export interface Finding {
   /** `unknown`: the check, or a part of it, could not be made. */
@@ -28,6 +29,23 @@ export function notApplicable(reason: string): Outcome {
 
 export function notChecked(reason: string): Outcome {
   return { observed: "", findings: [unknown(reason)] };
+}
+
+/** The findings of one scope. `quorate status` and the console show the same ones. */
+export function healthFindings(
+  { quorum: { stall, faults, members, description }, partitions }: Facts,
+  scope: HealthFinding["scope"],
+): Finding[] {
+  const { findings } = judgeHealth({
+    outage: stall,
+    faults,
+    members,
+    quorum: description,
+    ...(!(partitions instanceof Missing) && partitions),
+  });
+  return findings
+    .filter((finding) => finding.scope === scope)
+    .map(({ severity, message }) => ({ status: severity, message }));
 }
 
 /** The measurements by controller id, and a finding for each voter without them. */

@@ -88,9 +88,12 @@ export function checkFlush({ diagnostics }: MeasuredFacts): Outcome {
 /** Includes the clock of this machine, because voters with the same wrong time cannot notice it. */
 export function checkClocks({ diagnostics, quorum, sentMs, receivedMs }: MeasuredFacts): Outcome {
   const { probes, unmeasured } = probesOf(diagnostics);
+  const stoppedIds = quorum.faults
+    .filter(({ name }) => name === "timers-stopped")
+    .map(({ controllerId }) => controllerId);
   // NTP would not help a clock that stands still.
-  if (quorum.stoppedIds.length > 0)
-    return notChecked(`The timers of ${controllersText(quorum.stoppedIds)} have stopped.`);
+  if (stoppedIds.length > 0)
+    return notChecked(`The timers of ${controllersText(stoppedIds)} have stopped.`);
   if (probes.length === 0) return { observed: "", findings: unmeasured };
   const own: Offset = {
     min_ms: sentMs - diagnostics.received_timestamp_ms,

@@ -178,7 +178,10 @@ export const OWN_STATUSES: Readonly<Record<string, Readonly<Record<number, strin
   "quorate reassignment repair": CANCELLED,
   "quorate reassignment list": CANCELLED,
   "quorate policy check": { 2: "a policy is violated" },
-  "quorate status": { 2: "a controller needs attention", 3: "changes cannot be committed" },
+  "quorate status": {
+    2: "a controller, a broker or a partition needs attention",
+    3: "a problem is critical: for example, partitions are offline, or changes cannot be committed",
+  },
   "quorate doctor": {
     2: "a check has a warning",
     3: "a check is critical",

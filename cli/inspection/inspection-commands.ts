@@ -11,8 +11,7 @@ import { isJson, note, show, write } from "../command/output.ts";
 import { stopSignal } from "../command/stop-signal.ts";
 import { diffLines, explainPartition, explainVoters, type WhyOptions } from "./history.ts";
 import { logLines } from "./log.ts";
-import { EXIT_STATUS } from "./quorum-health.ts";
-import { readPastStatus, readStatus, statusOutput } from "./status.ts";
+import { EXIT_STATUS, readPastStatus, readStatus, statusOutput } from "./status.ts";
 import { statusScreens } from "./status-watch.ts";
 import { printWatch } from "./watch.ts";
 

@@ -7,24 +7,26 @@ import type {
   KafkaQuorumMemberList,
   QuorumReplica,
 } from "../../client/generated/types.ts";
+import { unlessUnavailable, whyUnavailable } from "../../client/http/unavailable.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { brokerStateWithDisks } from "../../client/sentences/disks.ts";
-import { faultSentence, faultsOfMetrics } from "../../client/sentences/faults.ts";
+import { faultsOfMembers, faultsOfMetrics } from "../../client/sentences/faults.ts";
 import { copyText } from "../../client/sentences/follower.ts";
-import { withholdSentences } from "../../client/sentences/withheld-votes.ts";
+import { type HealthFacts, judgeHealth, type Verdict } from "../../client/sentences/health.ts";
 import { printable, tableLines } from "../../host/output/table.ts";
 import { type Moment, resolveMoment, timeText } from "../command/moment.ts";
 import { listOutput, type Output } from "../command/output.ts";
-import {
-  commitProblem,
-  type Health,
-  lagProblems,
-  memberProblems,
-  unlessUnavailable,
-} from "./quorum-health.ts";
+
+/** 2 and 3 are those of `quorate doctor` for a warning and for a critical finding. */
+export const EXIT_STATUS: Readonly<Record<Verdict, number>> = {
+  healthy: 0,
+  degraded: 2,
+  critical: 3,
+  unavailable: 3,
+};
 
 export interface Status {
-  readonly health: Health;
+  readonly health: Verdict;
   readonly problems: readonly string[];
   /** The responses of the HTTP API that were available. */
   readonly responses?: object;
@@ -53,15 +55,15 @@ export async function readStatus(client: QuorateClient): Promise<Status> {
   const copyLines = follower ? [`Read-only copy      ${copyText(follower)}`] : [];
   if (described === null && follower)
     return {
-      health: "unavailable",
-      problems: [copyText(follower)],
+      ...judged({ outage: copyText(follower) }),
       responses: { members: latest },
       lines: copyLines,
     };
   if (described === null) return statusWithoutLeader(latest);
   const [{ value: quorum }, brokers, { value: counts }] = described;
-  const stall = await commitProblem(client);
-  const problems = [stall ?? [], memberProblems(latest), lagProblems(quorum, latest)].flat();
+  const outage = await whyUnavailable(client.gateway.isReady());
+  const faults = faultsOfMembers(latest);
+  const { health, problems } = judged({ outage, faults, quorum, brokers, counts });
   const lines = [
     `Cluster             ${printable(quorum.cluster_id)}`,
     ...copyLines,
@@ -75,9 +77,12 @@ export async function readStatus(client: QuorateClient): Promise<Status> {
     ...brokerTable(brokers).lines,
     ...paragraph(problems),
   ];
-  const status = { problems, responses: { quorum, members: latest, counts, brokers }, lines };
-  if (stall !== null) return { health: "unavailable", ...status };
-  return { health: problems.length === 0 ? "healthy" : "degraded", ...status };
+  return { health, problems, responses: { quorum, members: latest, counts, brokers }, lines };
+}
+
+function judged(facts: HealthFacts): Pick<Status, "health" | "problems"> {
+  const { verdict, findings } = judgeHealth(facts);
+  return { health: verdict, problems: findings.map(({ message }) => message) };
 }
 
 async function listMembers(client: QuorateClient): Promise<KafkaQuorumMemberList | null> {
@@ -98,26 +103,25 @@ function statusWithoutLeader(members: KafkaQuorumMemberList): Status {
       ? [id, "no response", "-", "-"]
       : [id, state.role, state.leader_epoch, state.log_end_offset],
   );
-  const summary =
+  const outage =
     data.length === 0
       ? NO_VOTERS
       : `No active controller. Responding: ${responding} of ${data.length} controllers. An election needs ${majority}.`;
-  const reasons = [...withholdSentences(members), ...memberProblems(members)];
+  const { health, problems } = judged({ outage, members, faults: faultsOfMembers(members) });
   const lines = [
-    summary,
+    outage,
     ...paragraph(tableLines(["CONTROLLER", "ROLE", "EPOCH", "LOG END"], rows)),
-    ...paragraph(reasons),
+    ...paragraph(problems.slice(1)),
   ];
-  const problems = [summary, ...reasons];
-  return { health: "unavailable", problems, responses: { members }, lines };
+  return { health, problems, responses: { members }, lines };
 }
 
 async function statusWithoutMembers(client: QuorateClient): Promise<Status> {
-  const faults = faultsOfMetrics((await client.gateway.metrics()).value).map(faultSentence);
-  const summary =
+  const faults = faultsOfMetrics((await client.gateway.metrics()).value);
+  const outage =
     "No active controller. Every controller is unreachable, or has not loaded its metadata yet.";
-  const lines = [summary, ...paragraph(faults)];
-  return { health: "unavailable", problems: [summary, ...faults], lines };
+  const { health, problems } = judged({ outage, faults });
+  return { health, problems, lines: [outage, ...paragraph(problems.slice(1))] };
 }
 
 function paragraph(lines: readonly string[]): readonly string[] {

@@ -4,17 +4,10 @@ import { NOT_POSSIBLE_YET } from "../../client/areas/quorum.ts";
 import type { AddVoterRequest, KafkaQuorum, QuorumReplica } from "../../client/generated/types.ts";
 import { QuorateError } from "../../client/http/quorate-error.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
+import { awaitsReplacement, observersAmong } from "../../client/sentences/voters.ts";
 import { counted } from "../../client/sentences/words.ts";
 import { replacementAdvice } from "../../src/controller/api/verification.ts";
-import {
-  awaitsReplacement,
-  observersAmong,
-  POLL_MS,
-  toleranceLine,
-  voterIdsText,
-  type Wait,
-  watchVoters,
-} from "./voter-state.ts";
+import { POLL_MS, toleranceLine, voterIdsText, type Wait, watchVoters } from "./voter-state.ts";
 
 /** Where a deployment on Cloudflare creates a new controller, or where one on a machine listens. */
 export type Placement = Pick<AddVoterRequest, "region" | "port">;

@@ -2,6 +2,7 @@
 
 import type { KafkaQuorum, QuorumReplica } from "../../client/generated/types.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
+import { observersAmong } from "../../client/sentences/voters.ts";
 import { counted } from "../../client/sentences/words.ts";
 import { listOutput, type Output } from "../command/output.ts";
 
@@ -42,30 +43,6 @@ export async function watchVoters(
 
 function lastFetchOf(replica: QuorumReplica): string {
   return `${replica.replica_id} ${replica.directory_id} ${replica.last_fetch_timestamp_ms}`;
-}
-
-/** The observers with these ids, the one with the latest fetch first. */
-export function observersAmong(
-  { observers }: KafkaQuorum,
-  ids: readonly number[],
-): QuorumReplica[] {
-  return observers
-    .filter(({ replica_id: id }) => ids.includes(id))
-    .sort((a, b) => b.last_fetch_timestamp_ms - a.last_fetch_timestamp_ms);
-}
-
-/**
- * Whether the controller of `voter` fetches with another directory than the voter's, so that it has no vote. The last fetch of
- * that directory must be more than `marginMs` after the voter's.
- */
-export function awaitsReplacement(
-  quorum: KafkaQuorum,
-  voter: QuorumReplica,
-  marginMs = WATCH_MS,
-): boolean {
-  const [observer] = observersAmong(quorum, [voter.replica_id]);
-  if (observer === undefined || voter.is_leader) return false;
-  return observer.last_fetch_timestamp_ms - voter.last_fetch_timestamp_ms > marginMs;
 }
 
 export function voterIdsText({ voters }: KafkaQuorum): string {

@@ -132,6 +132,23 @@ export const FAULT_TEXTS: Readonly<Record<ControllerFault["name"], FaultText>> =
   },
 };
 
+/** The faults whose rules in ops/alerts.yml are critical. */
+const CRITICAL_FAULTS: readonly string[] = [
+  "repair-blocked",
+  "committed-records-lost",
+  "state-diverged",
+  "quorum-conflict",
+  "broker-ahead",
+  "broker-stuck",
+  "brokers-silent",
+  "replica-emptied",
+  "disk-full",
+  "disk-read-only",
+  "disk-failed",
+  "restart-loop",
+  "timers-stopped",
+] satisfies ControllerFault["name"][];
+
 /** An empty controller cannot report this itself: only the other controllers know that it is a voter. */
 const EMPTY_VOTER = "controller-empty";
 
@@ -154,6 +171,11 @@ export function faultText({ controllerId, name }: Omit<NamedFault, "detail">): F
     return { cause: "The voter has lost its storage.", remedy };
   }
   return Object.hasOwn(FAULT_TEXTS, name) ? FAULT_TEXTS[name as ControllerFault["name"]] : UNKNOWN;
+}
+
+/** A fault that this version does not know is a warning. */
+export function faultSeverity(name: string): "warning" | "critical" {
+  return CRITICAL_FAULTS.includes(name) ? "critical" : "warning";
 }
 
 export function faultsOfMembers({ data }: KafkaQuorumMemberList): NamedFault[] {

@@ -31,6 +31,30 @@ export function voterSetText(ids: readonly number[], change: VoterSetChange | un
   return changed.length === 0 ? all : `${all}: the voters are now ${idSet(ids)}`;
 }
 
+/** The observers with these ids, the one with the latest fetch first. */
+export function observersAmong(
+  { observers }: KafkaQuorum,
+  ids: readonly number[],
+): QuorumReplica[] {
+  return observers
+    .filter(({ replica_id: id }) => ids.includes(id))
+    .sort((a, b) => b.last_fetch_timestamp_ms - a.last_fetch_timestamp_ms);
+}
+
+/**
+ * Whether the controller of `voter` fetches with another directory than the voter's, so that it has no vote. The last fetch of
+ * that directory must be more than `marginMs` after the voter's.
+ */
+export function awaitsReplacement(
+  quorum: KafkaQuorum,
+  voter: QuorumReplica,
+  marginMs = RECENT_MS,
+): boolean {
+  const [observer] = observersAmong(quorum, [voter.replica_id]);
+  if (observer === undefined || voter.is_leader) return false;
+  return observer.last_fetch_timestamp_ms - voter.last_fetch_timestamp_ms > marginMs;
+}
+
 /**
  * The observers that fetch and are no brokers, registered controllers first. A controller registers only when it has caught up,
  * so until then it looks like a broker that starts for the first time.

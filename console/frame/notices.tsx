@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect } from "preact/hooks";
-import { faultText } from "../../client/sentences/faults.ts";
+import { faultSeverity, faultText } from "../../client/sentences/faults.ts";
 import { copyText } from "../../client/sentences/follower.ts";
 import { withholdSentences } from "../../client/sentences/withheld-votes.ts";
 import { idList } from "../../client/sentences/words.ts";
@@ -27,7 +27,7 @@ export function FollowerNotice() {
   }
   return (
     <div class="outage">
-      <Verdict tone="warning" title={`The copy of the cluster ${text}.`}>
+      <Verdict tone="critical" title={`The copy of the cluster ${text}.`}>
         <p>
           The follower has not caught up with an active controller. The output of{" "}
           <code>quorate follow</code> names controllers that it cannot reach.
@@ -50,10 +50,7 @@ export function OutageNotice() {
   };
   return (
     <div class="outage">
-      <Verdict
-        tone={outage.value === "no-leader" ? "warning" : "critical"}
-        title={titles[outage.value]}
-      >
+      <Verdict tone="critical" title={titles[outage.value]}>
         {outage.value === "no-majority" && (
           <p>
             Start the missing controllers. Until then no metadata can change, and failed brokers are
@@ -93,13 +90,14 @@ function withCommands(text: string) {
 
 export function FaultNotice() {
   if (faults.value.length === 0) return null;
+  const isCritical = faults.value.some(({ name }) => faultSeverity(name) === "critical");
   return (
-    <ul class="faults warning" aria-label="Faults">
+    <ul class={isCritical ? "faults critical" : "faults warning"} aria-label="Faults">
       {faults.value.map(({ controllerId, name, detail }) => {
         const { cause, remedy } = faultText({ controllerId, name });
         return (
           <li key={`${controllerId} ${name}`}>
-            <State tone="warning">
+            <State tone={faultSeverity(name)}>
               <b>
                 Controller {controllerId}: {name}.
               </b>

@@ -10,11 +10,11 @@ import { Empty } from "./layout.tsx";
 import { State } from "./text.tsx";
 
 /** Brokers send a heartbeat every 2 s, and replicas fetch more often. */
-export const SILENT_AFTER_MS = 3000;
+const RECENT_MS = 3000;
 
 export function ageText(ageMs: number | null | undefined): string {
   if (ageMs === null || ageMs === undefined) return "unknown";
-  return ageMs < SILENT_AFTER_MS ? "just now" : `${duration(ageMs)} ago`;
+  return ageMs < RECENT_MS ? "just now" : `${duration(ageMs)} ago`;
 }
 
 export function BrokerState({ broker }: { broker: KafkaBroker }) {

@@ -1,9 +1,11 @@
 /** The first screen: is the cluster healthy, which controller leads, and what has just happened? */
 
+import { whyUnavailable } from "../../client/http/unavailable.ts";
 import type { KafkaBroker, KafkaClusterCounts } from "../../client/quorate-client.ts";
-import { brokerDiskSentences, replicaDiskSentences } from "../../client/sentences/disks.ts";
+import { replicaDiskSentences } from "../../client/sentences/disks.ts";
+import { type Health, judgeHealth } from "../../client/sentences/health.ts";
 import { explainLeader } from "../../client/sentences/history.ts";
-import { counted, grouped, idList } from "../../client/sentences/words.ts";
+import { counted, grouped } from "../../client/sentences/words.ts";
 import { NoBrokers } from "../parts/broker-state.tsx";
 import { Commands, curl, kafkaTool, quorate } from "../parts/commands.tsx";
 import { EventList, isEventInUse } from "../parts/event-list.tsx";
@@ -17,18 +19,17 @@ import { atOffset, href } from "../state/location.ts";
 import { useEvents } from "../state/log-window.ts";
 import { firstRows, isQuorumDown, type Read, useQuery } from "../state/query.ts";
 import { api } from "../state/session.ts";
-import {
-  brokerNodes,
-  ControllerTable,
-  controllerNodes,
-  JoiningNodes,
-  ObserverTable,
-  type QuorumNode,
-  type QuorumView,
-} from "./quorum-table.tsx";
+import { faults } from "../state/voters.ts";
+import { ControllerTable, JoiningNodes, ObserverTable, type QuorumView } from "./quorum-table.tsx";
 
 const RECENT_EVENTS = 8;
-const MAX_NAMED_NODES = 4;
+const MAX_FINDINGS = 8;
+const TONES = {
+  healthy: "good",
+  degraded: "warning",
+  critical: "critical",
+  unavailable: "critical",
+} as const;
 
 async function loadQuorum(read: Read): Promise<QuorumView> {
   if (read.atOffset !== undefined) {
@@ -45,9 +46,11 @@ async function loadQuorum(read: Read): Promise<QuorumView> {
       // The voters of a static quorum are only in its elections.
       voterIds: (sets.rows[0] ?? last)?.voter_ids ?? [],
       live: null,
+      outage: null,
     };
   }
   const { value: live } = await api().quorum.get(read);
+  const outage = await whyUnavailable(api().gateway.isReady({ signal: read.signal }));
   const election =
     live.elections.find((one) => one.leader_epoch === live.leader_epoch) ?? live.last_leader_change;
   return {
@@ -56,6 +59,7 @@ async function loadQuorum(read: Read): Promise<QuorumView> {
     sinceMs: election?.timestamp_ms,
     voterIds: live.voters.map((one) => one.replica_id),
     live,
+    outage,
   };
 }
 
@@ -129,9 +133,17 @@ function Overview(cluster: Cluster) {
   const { quorum, brokers, counts } = cluster;
   // Old fetch times would contradict the notice about the outage.
   if (isQuorumDown.value && quorum.live !== null) return <Counts counts={counts} />;
+  const health = judgeHealth({
+    outage: quorum.outage,
+    // The log does not record faults.
+    faults: quorum.live === null ? [] : faults.value,
+    quorum: quorum.live,
+    brokers,
+    counts,
+  });
   return (
     <>
-      <Health {...cluster} />
+      <HealthVerdict {...cluster} health={health} />
       {brokers.length === 0 && counts.topics === 0 ? (
         quorum.live && <NoBrokers />
       ) : (
@@ -142,7 +154,7 @@ function Overview(cluster: Cluster) {
           title="Controllers"
           aside={quorum.live && `High watermark ${quorum.live.high_watermark}`}
         >
-          <ControllerTable quorum={quorum} />
+          <ControllerTable quorum={quorum} findings={health.findings} />
           {quorum.live && <JoiningNodes live={quorum.live} brokers={brokers} />}
         </Section>
         <Section
@@ -156,51 +168,22 @@ function Overview(cluster: Cluster) {
   );
 }
 
-function nodeProblems(kind: string, nodes: readonly QuorumNode[]): string[] {
-  return [
-    ...Map.groupBy(
-      nodes.filter(({ isHealthy }) => !isHealthy),
-      ({ state }) => state,
-    ),
-  ].map(([state, same]) => {
-    const ids = idList(same.map(({ id }) => id));
-    if (same.length === 1) return `${kind} ${ids} is ${state}.`;
-    return `${same.length > MAX_NAMED_NODES ? counted(same.length, kind.toLowerCase()) : `${kind}s ${ids}`} are ${state}.`;
-  });
+function statementOf({ quorum, brokers }: Cluster, { findings }: Health): string {
+  const summaries = findings.slice(0, MAX_FINDINGS).map(({ summary }) => summary);
+  if (findings.length > MAX_FINDINGS)
+    summaries.push(`There are ${findings.length} problems in total.`);
+  if (summaries.length > 0) return summaries.join(" ");
+  if (brokers.length === 0) return "The quorum is ready. No broker has registered.";
+  return quorum.live === null
+    ? "All brokers and partitions are healthy at this offset."
+    : "The cluster is healthy.";
 }
 
-/** States each problem by itself: that a broker is fenced does not prove that it has held the offline partitions. */
-function Health({ quorum, brokers, counts }: Cluster) {
-  const { offline_partitions: offline, under_replicated_partitions: underReplicated } = counts;
-  const underMinIsr = counts.under_min_isr_partitions ?? 0;
-  const problems = [
-    offline > 0 && `${counted(offline, "partition has", "partitions have")} no leader.`,
-    underMinIsr > 0 &&
-      `${counted(underMinIsr, "partition is", "partitions are")} under min ISR: producers with acks=all fail.`,
-    ...nodeProblems("Controller", controllerNodes(quorum)),
-    ...nodeProblems("Broker", brokerNodes(quorum, brokers)),
-    ...brokers
-      .flatMap((broker) => brokerDiskSentences(broker, undefined))
-      .slice(0, MAX_NAMED_NODES),
-    underReplicated > 0 &&
-      `${counted(underReplicated, "partition is", "partitions are")} under-replicated.`,
-  ]
-    .filter(Boolean)
-    .join(" ");
-  const healthy =
-    quorum.live === null
-      ? "All brokers and partitions are healthy at this offset."
-      : "The cluster is healthy.";
-  const problemTone = offline + underMinIsr > 0 ? "critical" : "warning";
+function HealthVerdict({ health, ...cluster }: Cluster & { health: Health }) {
+  const { quorum, counts } = cluster;
   return (
-    <Verdict
-      tone={problems === "" ? "good" : problemTone}
-      title={
-        problems ||
-        (brokers.length === 0 ? "The quorum is ready. No broker has registered." : healthy)
-      }
-    >
-      {offline > 0 && <OfflineExample />}
+    <Verdict tone={TONES[health.verdict]} title={statementOf(cluster, health)}>
+      {counts.offline_partitions > 0 && <OfflineExample />}
       {quorum.leaderId !== undefined && (
         <p class="leader">
           <b>Controller {quorum.leaderId}</b> is the active controller in epoch {quorum.epoch}

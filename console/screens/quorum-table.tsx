@@ -1,17 +1,17 @@
 /** Controllers and brokers as replicas of the metadata log. */
 
 import type { KafkaBroker, KafkaQuorum, QuorumReplica } from "../../client/quorate-client.ts";
+import type { HealthFinding } from "../../client/sentences/health.ts";
 import { joiningNodes } from "../../client/sentences/voters.ts";
 import { brokerState, counted, grouped } from "../../client/sentences/words.ts";
-import { ageText, SILENT_AFTER_MS } from "../parts/broker-state.tsx";
+import { ageText } from "../parts/broker-state.tsx";
 import { Table } from "../parts/layout.tsx";
 import { BrokerLink, State } from "../parts/text.tsx";
 import { href } from "../state/location.ts";
 import { useQuery } from "../state/query.ts";
 import { api } from "../state/session.ts";
-import { faults } from "../state/voters.ts";
 
-export interface QuorumNode {
+interface QuorumNode {
   readonly id: number;
   readonly state: string;
   readonly isHealthy: boolean;
@@ -27,21 +27,23 @@ export interface QuorumView {
   readonly voterIds: readonly number[];
   /** Null in the past: the log does not record fetches. */
   readonly live: KafkaQuorum | null;
+  /** Why the leader commits no changes, although it answers reads. */
+  readonly outage: string | null;
 }
+
+type Progress = Pick<QuorumNode, "lag" | "fetchAgeMs">;
 
 const MAX_BROKERS = 7;
 
-export function controllerNodes({ voterIds, leaderId, live }: QuorumView): QuorumNode[] {
+function controllerNodes(
+  { voterIds, leaderId, live }: QuorumView,
+  findings: readonly HealthFinding[],
+): QuorumNode[] {
   return voterIds.map((id) => {
     const role = leaderId === undefined ? "voter" : "follower";
-    const node = nodeOf(id, id === leaderId ? "leader" : role, live, "voters");
-    const [fault] = faults.value.filter(({ controllerId }) => controllerId === id);
-    if (live === null || fault === undefined) return node;
-    return {
-      ...node,
-      state: fault.name === "controller-down" ? "silent" : "faulty",
-      isHealthy: false,
-    };
+    const problem = findings.find(({ voter }) => voter?.id === id)?.voter?.state;
+    const state = problem ?? (id === leaderId ? "leader" : role);
+    return { id, state, isHealthy: problem === undefined, ...fromFetch(id, live, "voters") };
   });
 }
 
@@ -52,46 +54,31 @@ export function brokerNodes(
 ): QuorumNode[] {
   return brokers.map((broker) => {
     const state = brokerState(broker);
-    const node = nodeOf(broker.broker_id, state, live, "observers");
-    if (state === "active" && node.fetchAgeMs !== null) return node;
-    return { ...fromHeartbeat(node, broker, live), state, isHealthy: state === "active" };
+    const fetched = fromFetch(broker.broker_id, live, "observers");
+    const progress = live && fetched.fetchAgeMs === null ? fromHeartbeat(broker, live) : fetched;
+    return { id: broker.broker_id, state, isHealthy: state === "active", ...progress };
   });
 }
 
 /** A broker on HTTP does not fetch from the leader, and reports its offset in heartbeats. */
-function fromHeartbeat(
-  node: QuorumNode,
-  broker: KafkaBroker,
-  live: KafkaQuorum | null,
-): QuorumNode {
+function fromHeartbeat(broker: KafkaBroker, live: KafkaQuorum): Progress {
   const { metadata_offset: offset = null, heartbeat_age_ms: fetchAgeMs = null } = broker;
-  if (live === null || node.fetchAgeMs !== null) return node;
   const lag = offset === null ? null : Math.max(live.high_watermark - 1 - offset, 0);
-  return { ...node, lag, fetchAgeMs };
+  return { lag, fetchAgeMs };
 }
 
 /** An observer with the id of a voter has another directory, and does not count for it. */
-function nodeOf(
-  id: number,
-  state: string,
-  live: KafkaQuorum | null,
-  among: "voters" | "observers",
-): QuorumNode {
-  const unknown = { id, state, isHealthy: true, lag: null, fetchAgeMs: null };
+function fromFetch(id: number, live: KafkaQuorum | null, among: "voters" | "observers"): Progress {
+  const unknown = { lag: null, fetchAgeMs: null };
   if (live === null) return unknown;
   const fetchedMs = (replica: QuorumReplica): number => replica.last_fetch_timestamp_ms;
   const [replica] = live[among]
     .filter((one) => one.replica_id === id)
     .sort((a, b) => fetchedMs(b) - fetchedMs(a));
-  if (replica === undefined || fetchedMs(replica) < 0)
-    return { ...unknown, state: "silent", isHealthy: false };
+  if (replica === undefined || fetchedMs(replica) < 0) return unknown;
   // The leader reports its own clock as its last fetch. That of the browser can differ.
   const nowMs = Math.max(...live.voters.map(fetchedMs));
-  const node = { ...unknown, lag: replica.lag, fetchAgeMs: nowMs - fetchedMs(replica) };
-  if (node.fetchAgeMs >= SILENT_AFTER_MS) return { ...node, state: "silent", isHealthy: false };
-  const isBehind =
-    replica.lag > 0 && nowMs - replica.last_caught_up_timestamp_ms >= SILENT_AFTER_MS;
-  return isBehind ? { ...node, state: "behind", isHealthy: false } : node;
+  return { lag: replica.lag, fetchAgeMs: nowMs - fetchedMs(replica) };
 }
 
 function NodeTable({
@@ -129,8 +116,14 @@ function NodeTable({
   );
 }
 
-export function ControllerTable({ quorum }: { quorum: QuorumView }) {
-  const nodes = controllerNodes(quorum);
+export function ControllerTable({
+  quorum,
+  findings,
+}: {
+  quorum: QuorumView;
+  findings: readonly HealthFinding[];
+}) {
+  const nodes = controllerNodes(quorum, findings);
   const spare =
     nodes.filter(({ isHealthy }) => isHealthy).length - Math.floor(nodes.length / 2) - 1;
   const tolerance =

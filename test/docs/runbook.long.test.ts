@@ -44,7 +44,7 @@ test("every command of the runbook repairs the failure of its section", async ()
     "The majority is lost",
     loseDisk(2),
     loseDisk(3),
-    "while quorate status; [ $? != 3 ]; do :; done",
+    "until quorate status | grep 'No active controller'; do :; done",
   );
   await repair("A former voter returns", findDisk(3));
   expect(await shell.run("quorate token list")).toContain("User:before");

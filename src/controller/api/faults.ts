@@ -3,7 +3,7 @@
  * console and the alerts. A rule that refuses work until an operator acts must raise one.
  *
  * Each name also has an entry in `client/sentences/faults.ts`, a rule in ops/alerts.yml and a
- * section in docs/operating/faults.md.
+ * section in docs/operating/faults.md. A fault with a critical rule is also in `CRITICAL_FAULTS`.
  */
 
 export const FAULT_NAMES = [

@@ -1,32 +1,9 @@
 /** Chromium with pages of the console. It collects uncaught errors, violations of the policy and requests to other hosts. */
 
-import { existsSync } from "node:fs";
-import { delimiter, join } from "node:path";
-import {
-  type Browser,
-  type BrowserContextOptions,
-  chromium,
-  type Locator,
-  type Page,
-} from "playwright-core";
+import type { Browser, BrowserContextOptions, Locator, Page } from "playwright-core";
+import { launchChromium } from "../chromium.ts";
 
 export const WAIT_MS = 60_000;
-
-function chromiumPath(): string {
-  const candidates = String(process.env.PATH ?? "")
-    .split(delimiter)
-    .flatMap((folder) =>
-      ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome"].map((name) =>
-        join(folder, name),
-      ),
-    );
-  const path = process.env.CHROMIUM ?? candidates.find(existsSync);
-  if (path === undefined)
-    throw new Error(
-      "Cannot find Chromium. Install it (Debian: apt-get install chromium-headless-shell), or set CHROMIUM to its path.",
-    );
-  return path;
-}
 
 export class ConsoleBrowser {
   readonly problems: string[] = [];
@@ -38,10 +15,7 @@ export class ConsoleBrowser {
     options: BrowserContextOptions = {},
     prepare?: (page: Page) => Promise<unknown>,
   ): Promise<Page> {
-    this.#browser ??= await chromium.launch({
-      executablePath: chromiumPath(),
-      args: ["--disable-gpu"],
-    });
+    this.#browser ??= await launchChromium();
     const { origin } = new URL(url);
     const context = await this.#browser.newContext({
       baseURL: origin,

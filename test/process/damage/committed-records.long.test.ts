@@ -60,7 +60,7 @@ test("a voter copies committed records into quarantine before it follows a leade
   await expect.poll(lags, PATIENTLY).toEqual([0, 0, 0]);
   expect(await users()).toEqual(["before", "later"]);
   expect(await runQuorate("status", "--url", newest.baseUrl)).toEqual({
-    status: 2,
+    status: 3,
     output: expect.stringContaining(folder),
   });
 

@@ -123,7 +123,7 @@ test("one voter that is restored from a backup stops neither the majority nor a 
 
   await expectStatus(
     second,
-    "degraded",
+    "critical",
     /quorum-conflict.*controller 1 .* has never had a leader, and lacks the committed offsets/,
   );
   await expectStatus(
@@ -161,12 +161,12 @@ test.each(["former", "new"])(
 
     await expectStatus(
       first,
-      "degraded",
+      "critical",
       /quorum-conflict.*controller 3 belongs to the former quorum/,
     );
     await expectStatus(
       second,
-      "degraded",
+      "critical",
       /quorum-conflict.*has elected a leader, and lacks the committed offsets \d+ to \d+/,
     );
     await setQuota(second, "former-later");

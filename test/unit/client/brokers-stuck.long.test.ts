@@ -36,7 +36,7 @@ test("a broker is stuck 30 s after a change that it misses, and then no other br
   expect((await check(12)).is_ok).toBe(true);
   const [status, ...lines] = await cluster.command("status");
   expect([status, lines.join()]).toEqual([
-    2,
+    3,
     expect.stringContaining("broker-stuck. Brokers send"),
   ]);
   cluster.offsets.clear();

@@ -44,6 +44,9 @@ test("quorate status prints the leader, the voters' lag, the brokers and the off
     expect.stringMatching(/^BROKER {2}STATE {3}ADDRESS {9}RACK {2}EPOCH$/),
     expect.stringMatching(/^7 {7}fenced {2}127\.0\.0\.1:9092 {2}- {5}\d+$/),
     expect.stringMatching(/^1001 {4}active {2}127\.0\.0\.1:9092 {2}- {5}\d+$/),
+    "",
+    "1 partition is offline. Start the brokers of the replicas; see `quorate partition list --state offline`.",
+    "Broker 7 is fenced. Check the process and the network. Unregister a broker that will not return.",
   ]);
 });
 

@@ -52,14 +52,13 @@ test("a broker that gets no metadata has the same line in the status and in the 
   const { logEndOffset, epoch } = cluster.status(leader);
   cluster.connect(leader).call("fetch", fetchFrom(cluster, logEndOffset + 100, epoch, 500));
   const line = faultSentence({ controllerId: leader, name: "broker-ahead", detail: "broker 101" });
-  expect(await status()).toEqual(["degraded", line]);
+  expect(await status()).toEqual(["critical", line]);
   const sources = { others: [], backupPath: undefined, maxBackupAgeMs: 0 };
   const { checks } = reportOf(
     await collectFacts({ url: "http://127.0.0.1:8080", client }, sources),
   );
-  expect(checks[0]).toMatchObject({
-    name: "quorum",
-    findings: [{ status: "warning", message: line }],
+  expect(checks.find(({ name }) => name === "partitions")).toMatchObject({
+    findings: [{ status: "critical", message: line }],
   });
 });
 
@@ -98,7 +97,9 @@ test("a voter that responds but stays behind the leader degrades the quorum afte
   gateway.cluster.run(2000);
   expect(await status()).toEqual([
     "degraded",
-    expect.stringMatching(`^Controller ${first} has not caught up with the leader for 1\\d s`),
+    expect.stringMatching(
+      `^Controller ${first} is silent. It has not caught up with the leader for 1\\d s`,
+    ),
   ]);
 });
 
@@ -209,7 +210,7 @@ function reportTimers(gateway: LiveGateway, timersMsOf: (id: number) => number):
   gateway.intercept = (call, _, id) => Object.assign(call(), { timersMs: timersMsOf(id) });
 }
 
-test("stopped timers degrade the quorum in a follower, and make it unavailable in the leader", async () => {
+test("stopped timers are critical in a follower, and make the quorum unavailable in the leader", async () => {
   const gateway = LiveGateway.formatted();
   const { leader, first, status } = connect(gateway);
   const stoppedMs = gateway.cluster.nowMs - 60_000;
@@ -217,7 +218,7 @@ test("stopped timers degrade the quorum in a follower, and make it unavailable i
   const sentenceOf = (controllerId: number) =>
     faultSentence({ controllerId, name: "timers-stopped", detail });
   reportTimers(gateway, (id) => (id === first ? stoppedMs : gateway.cluster.nowMs));
-  expect(await status()).toEqual(["degraded", sentenceOf(first)]);
+  expect(await status()).toEqual(["critical", sentenceOf(first)]);
   reportTimers(gateway, (id) => (id === leader ? stoppedMs : gateway.cluster.nowMs));
   expect(await status()).toEqual([
     "unavailable",

@@ -8,22 +8,25 @@ import {
   reportLines,
   reportOf,
 } from "../../../../cli/doctor/report.ts";
+import { faultSentence } from "../../../../client/sentences/faults.ts";
 
 const NOW_MS = Date.UTC(2027, 0, 10);
 const HOUR_MS = 3_600_000;
 const DAY_MS = 24 * HOUR_MS;
 const MOVE = "Move a voter: `quorate voter replace <id> <new id> --region <region>`.";
 
+const ACTIVE = { is_fenced: false, is_in_controlled_shutdown: false };
 const PARTITIONS = {
   counts: {
     partitions: 9,
     offline_partitions: 0,
     under_min_isr_partitions: 0,
     at_min_isr_partitions: 0,
+    under_replicated_partitions: 0,
   },
   brokers: [
-    { broker_id: 11, rack: "a", can_check_listeners: true },
-    { broker_id: 12, rack: "b", can_check_listeners: true },
+    { ...ACTIVE, broker_id: 11, rack: "a", can_check_listeners: true },
+    { ...ACTIVE, broker_id: 12, rack: "b", can_check_listeners: true },
   ],
   rackViolations: 0,
   unprotectedTopics: [],
@@ -63,8 +66,9 @@ function factsOf(changes: Changes = {}): Facts {
       hosts: new Map(),
       uptimesMs: new Map(),
       stall: null,
-      problems: [],
-      stoppedIds: [],
+      faults: [],
+      members: null,
+      description: null,
     },
     sentMs: NOW_MS - 220,
     receivedMs: NOW_MS + 20,
@@ -168,9 +172,10 @@ test("the worst finding decides the status, unless its check is skipped", () => 
   expect(reportOf(facts).status).toBe("critical");
   expect(reportOf(facts, ["quorum"]).status).toBe("warning");
   expect(reportOf(facts, ["quorum", "flush"]).status).toBe("unknown");
-  expect(check("quorum", { quorum: quorumWith({ problems: ["Down."] }) })).toEqual([
+  const down = { controllerId: 2, name: "controller-down", detail: null };
+  expect(check("quorum", { quorum: quorumWith({ faults: [down] }) })).toEqual([
     "warning",
-    "Down.",
+    faultSentence(down),
   ]);
 });
 
@@ -341,6 +346,7 @@ test.each([
   ["offline", "critical"],
   ["under-min-isr", "critical"],
   ["at-min-isr", "warning"],
+  ["under-replicated", "warning"],
 ])("partitions in the state %s give the status %s", (state, status) => {
   const counts = { ...PARTITIONS.counts, [`${state.replaceAll("-", "_")}_partitions`]: 2 };
   expect(check("partitions", { partitions: { ...PARTITIONS, counts } })).toEqual([
@@ -351,7 +357,7 @@ test.each([
 
 test("a broker in maintenance is reported with its holder", () => {
   const brokers = [
-    { broker_id: 11, rack: null, maintenance: { state: "drained", holder: "ci" } },
+    { ...ACTIVE, broker_id: 11, rack: null, maintenance: { state: "drained", holder: "ci" } },
   ] as const;
   expect(check("partitions", { partitions: { ...PARTITIONS, brokers } })).toEqual([
     "warning",
@@ -362,6 +368,7 @@ test("a broker in maintenance is reported with its holder", () => {
 test("the brokers whose listeners cannot be checked are named", () => {
   const withChecks = (...values: (boolean | null)[]) => {
     const brokers = values.map((value, i) => ({
+      ...ACTIVE,
       broker_id: 11 + i,
       rack: null,
       can_check_listeners: value,

@@ -1,0 +1,26 @@
+/** Reads that fail with 503 while the cluster has no active controller. */
+
+import { QuorateError } from "./quorate-error.ts";
+
+/** Null for a call that fails with 503. */
+export function unlessUnavailable<T>(call: Promise<T>): Promise<T | null> {
+  return call.catch((error: unknown) => {
+    if (isUnavailable(error)) return null;
+    throw error;
+  });
+}
+
+/** The message of a call that fails with 503; null if it succeeds. */
+export async function whyUnavailable(call: Promise<unknown>): Promise<string | null> {
+  try {
+    await call;
+    return null;
+  } catch (error) {
+    if (isUnavailable(error)) return error.message;
+    throw error;
+  }
+}
+
+function isUnavailable(error: unknown): error is QuorateError {
+  return error instanceof QuorateError && error.status === 503;
+}

@@ -1,0 +1,225 @@
+/**
+ * Judges the health of a cluster for `quorate status`, `quorate doctor` and the console.
+ *
+ * A condition that has a rule in ops/alerts.yml has the threshold and the severity of that rule.
+ * The rules also wait for some minutes, which a single look at the cluster cannot do.
+ */
+
+import type {
+  KafkaBroker,
+  KafkaClusterCounts,
+  KafkaQuorum,
+  KafkaQuorumMemberList,
+  KafkaReplicaCounts,
+  QuorumReplica,
+} from "../generated/types.ts";
+import { brokerDiskSentences } from "./disks.ts";
+import { faultSentence, faultSeverity, type NamedFault } from "./faults.ts";
+import { awaitsReplacement } from "./voters.ts";
+import { withholdSentences } from "./withheld-votes.ts";
+import { brokerList, brokerState, capitalized, counted, duration, grouped } from "./words.ts";
+
+export type BrokerFacts = Pick<
+  KafkaBroker,
+  "broker_id" | "is_fenced" | "is_in_controlled_shutdown" | "maintenance" | "failed_log_dirs"
+>;
+
+export type PartitionCounts = Pick<
+  KafkaClusterCounts,
+  `${(typeof PARTITION_RULES)[number]["state"]}_partitions`
+>;
+
+/** What the caller could read. An absent fact causes no finding. */
+export interface HealthFacts {
+  /** A sentence that says why changes cannot be committed, or why a follower is not current. */
+  readonly outage?: string | null;
+  readonly faults?: readonly NamedFault[];
+  readonly members?: KafkaQuorumMemberList | null;
+  readonly quorum?: KafkaQuorum | null;
+  readonly brokers?: readonly BrokerFacts[];
+  readonly counts?: PartitionCounts;
+  /** Adds the replicas on lost disks. The controller reads every partition for these counts. */
+  readonly replicaCounts?: KafkaReplicaCounts["brokers"];
+}
+
+export interface HealthFinding {
+  readonly severity: "warning" | "critical";
+  /** `brokers` includes their partitions. A restart of controllers must not wait for those. */
+  readonly scope: "controllers" | "brokers";
+  /** A short sentence. */
+  readonly summary: string;
+  /** One line that has the remedy too. */
+  readonly message: string;
+  /** The voter that the finding is about, and its state in a word or two. */
+  readonly voter?: { readonly id: number; readonly state: string };
+}
+
+/** `unavailable` is critical too, and means that the facts have an `outage`. */
+export type Verdict = "healthy" | "degraded" | "critical" | "unavailable";
+
+export interface Health {
+  readonly verdict: Verdict;
+  /** The outage comes first. */
+  readonly findings: readonly HealthFinding[];
+}
+
+/** As in the alert VoterBehind. */
+const MAX_LAG_RECORDS = 1000;
+/** Several times the interval of idle fetches, and longer than a burst of records takes. */
+const VOTER_GRACE_MS = 10_000;
+const MAX_NAMED_BROKERS = 4;
+
+/** The active controller reports these faults, but their causes are in the brokers. */
+const BROKER_FAULTS = ["broker-ahead", "broker-stuck", "brokers-silent", "replica-emptied"];
+
+const PARTITION_RULES = [
+  {
+    state: "offline",
+    severity: "critical",
+    text: "offline",
+    remedy: "Start the brokers of the replicas",
+  },
+  {
+    state: "under_min_isr",
+    severity: "critical",
+    text: "under min ISR, so producers with acks=all fail",
+    remedy: "Start the missing brokers",
+  },
+  {
+    state: "at_min_isr",
+    severity: "warning",
+    text: "at min ISR",
+    remedy: "Stop no further broker",
+  },
+  {
+    state: "under_replicated",
+    severity: "warning",
+    text: "under-replicated",
+    remedy: "Check the brokers that are not in sync",
+  },
+] as const;
+const REMEDY_WITH_DISKS = "`quorate why <topic> <partition>` names what each one needs";
+
+const BROKER_REMEDIES = {
+  fenced: "Check the process and the network. Unregister a broker that will not return.",
+  "shutting down": "A shutdown ends when the leaderships have moved.",
+};
+
+/** Turns facts into findings, and the worst finding into the verdict. */
+export function judgeHealth(facts: HealthFacts): Health {
+  const findings = [...controllerFindings(facts), ...brokerFindings(facts)];
+  if (facts.outage) {
+    const outage = finding("critical", "controllers", facts.outage);
+    return { verdict: "unavailable", findings: [outage, ...findings] };
+  }
+  if (findings.some(({ severity }) => severity === "critical"))
+    return { verdict: "critical", findings };
+  return { verdict: findings.length > 0 ? "degraded" : "healthy", findings };
+}
+
+function finding(
+  severity: HealthFinding["severity"],
+  scope: HealthFinding["scope"],
+  summary: string,
+  remedy?: string,
+): HealthFinding {
+  return { severity, scope, summary, message: remedy ? `${summary} ${remedy}` : summary };
+}
+
+function controllerFindings({ faults = [], members, quorum }: HealthFacts): HealthFinding[] {
+  const reported = faults.map(faultFinding);
+  if (!quorum) {
+    const withheld = members ? withholdSentences(members) : [];
+    return [...withheld.map((text) => finding("warning", "controllers", text)), ...reported];
+  }
+  // A fault already explains why its voter is behind.
+  const lagging = quorum.voters
+    .filter(({ replica_id: id }) => !reported.some(({ voter }) => voter?.id === id))
+    .flatMap((voter) => lagFinding(quorum, voter) ?? []);
+  return [...reported, ...lagging];
+}
+
+function faultFinding(fault: NamedFault): HealthFinding {
+  const { controllerId: id, name } = fault;
+  const isDown = name === "controller-down";
+  const common = {
+    severity: faultSeverity(name),
+    summary: `Controller ${id} ${isDown ? "is silent" : `reports ${name}`}.`,
+    message: faultSentence(fault),
+  };
+  if (BROKER_FAULTS.includes(name)) return { ...common, scope: "brokers" };
+  return { ...common, scope: "controllers", voter: { id, state: isDown ? "silent" : "faulty" } };
+}
+
+function lagFinding(quorum: KafkaQuorum, voter: QuorumReplica): HealthFinding | null {
+  const { replica_id: id, lag } = voter;
+  const found = (state: string, text: string, remedy: string): HealthFinding => ({
+    ...finding("warning", "controllers", `Controller ${id} ${text}.`, remedy),
+    voter: { id, state },
+  });
+  if (awaitsReplacement(quorum, voter)) {
+    const text = "runs with a new directory, which is not a voter yet";
+    return found("new directory", text, `Run \`quorate voter replace ${id}\`.`);
+  }
+  // The leader reports its own clock as its last fetch. That of the client can differ.
+  const nowMs = Math.max(...quorum.voters.map((one) => one.last_fetch_timestamp_ms));
+  // A follower knows only the elections in its copy of the log.
+  const electedMs = (quorum.last_leader_change ?? quorum.elections[0])?.timestamp_ms ?? -1;
+  const silentMs = nowMs - Math.max(voter.last_fetch_timestamp_ms, electedMs);
+  const behindMs = nowMs - Math.max(voter.last_caught_up_timestamp_ms, electedMs);
+  const isSilent = silentMs >= VOTER_GRACE_MS;
+  if (!isSilent && (lag <= MAX_LAG_RECORDS || behindMs < VOTER_GRACE_MS)) return null;
+  const state = isSilent ? "silent" : "behind";
+  const remedy = `It has not caught up with the leader for ${duration(behindMs)} (lag ${grouped(lag)}). Check that it runs, and its disk and network.`;
+  return found(state, `is ${state}`, remedy);
+}
+
+/** Each finding stands alone: a fenced broker need not be the cause of the offline partitions. */
+function brokerFindings({ brokers = [], counts, replicaCounts }: HealthFacts): HealthFinding[] {
+  const disks = brokers.flatMap((broker) =>
+    brokerDiskSentences(
+      broker,
+      replicaCounts?.find((one) => one.broker_id === broker.broker_id),
+    ),
+  );
+  const partitions = counts ? partitionFindings(counts, disks.length > 0) : [];
+  return [
+    ...partitions.filter(({ severity }) => severity === "critical"),
+    ...stoppedBrokerFindings(brokers),
+    ...partitions.filter(({ severity }) => severity === "warning"),
+    ...disks.map((text) => finding("warning", "brokers", text)),
+    ...brokers.flatMap((broker) => maintenanceFinding(broker) ?? []),
+  ];
+}
+
+function partitionFindings(counts: PartitionCounts, hasDiskProblems: boolean): HealthFinding[] {
+  return PARTITION_RULES.flatMap(({ state, severity, text, remedy }) => {
+    const count = counts[`${state}_partitions`];
+    if (!count) return [];
+    const summary = `${counted(count, "partition is", "partitions are")} ${text}.`;
+    const advice = hasDiskProblems && state === "offline" ? REMEDY_WITH_DISKS : remedy;
+    const list = `quorate partition list --state ${state.replaceAll("_", "-")}`;
+    return finding(severity, "brokers", summary, `${advice}; see \`${list}\`.`);
+  });
+}
+
+function stoppedBrokerFindings(brokers: readonly BrokerFacts[]): HealthFinding[] {
+  return Object.entries(BROKER_REMEDIES).flatMap(([state, remedy]) => {
+    const ids = brokers.filter((one) => brokerState(one) === state).map((one) => one.broker_id);
+    if (ids.length === 0) return [];
+    const subject =
+      ids.length > MAX_NAMED_BROKERS ? counted(ids.length, "broker") : capitalized(brokerList(ids));
+    const summary = `${subject} ${ids.length === 1 ? "is" : "are"} ${state}.`;
+    return finding("warning", "brokers", summary, remedy);
+  });
+}
+
+function maintenanceFinding({ broker_id: id, maintenance }: BrokerFacts): HealthFinding | null {
+  if (maintenance === undefined) return null;
+  return finding(
+    "warning",
+    "brokers",
+    `Broker ${id} is in maintenance for ${maintenance.holder} (${maintenance.state}).`,
+    "If that work has ended, see docs/operating/rolling-restart.md#if-a-script-fails.",
+  );
+}

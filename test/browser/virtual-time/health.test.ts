@@ -1,0 +1,172 @@
+/**
+ * `quorate status`, `quorate doctor` and the console on one cluster. Its controllers run in virtual
+ * time, so a broker is stuck without a wait of 30 s. The types of the gateway conflict with those
+ * of the DOM, so this folder belongs to the main tsconfig.json.
+ */
+
+import { extname } from "node:path";
+import type { Route } from "playwright-core";
+import { afterAll, expect, onTestFinished, test } from "vitest";
+import { CHECK_NAMES, type Report } from "../../../cli/doctor/report.ts";
+import { METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
+import { consoleJson } from "../../../tools/build/console.ts";
+import { launchChromium } from "../../harness/chromium.ts";
+import { RestartCluster } from "../../unit/client/restart-cluster.ts";
+
+const browser = await launchChromium();
+afterAll(() => browser.close());
+
+const FILES: Readonly<Record<string, string>> = JSON.parse(await consoleJson());
+const MEDIA_TYPES: Readonly<Record<string, string>> = {
+  "": "text/html",
+  ".js": "text/javascript",
+  ".css": "text/css",
+  ".svg": "image/svg+xml",
+};
+const SETUP_CHECKS = CHECK_NAMES.filter((name) => name !== "quorum" && name !== "partitions");
+
+/** The exit status and the words for each verdict. */
+const VERDICTS = {
+  healthy: { exit: 0, doctor: "ok", console: "verdict good" },
+  degraded: { exit: 2, doctor: "warning", console: "verdict warning" },
+  critical: { exit: 3, doctor: "critical", console: "verdict critical" },
+  unavailable: { exit: 3, doctor: "critical", console: "verdict critical" },
+};
+
+interface Case {
+  readonly name: string;
+  readonly verdict: keyof typeof VERDICTS;
+  /** The checks of the doctor that fail. */
+  readonly checks: readonly string[];
+  readonly statement: string;
+  cause(cluster: RestartCluster): Promise<unknown>;
+}
+
+const CASES: readonly Case[] = [
+  {
+    name: "no problem",
+    verdict: "healthy",
+    checks: [],
+    statement: "The cluster is healthy.",
+    cause: (cluster) => cluster.run(12),
+  },
+  {
+    name: "offline partitions",
+    verdict: "critical",
+    checks: ["partitions"],
+    statement: "2 partitions are offline. Brokers 11, 12, 13 are fenced.",
+    cause: (cluster) => cluster.stop(11, 12, 13),
+  },
+  {
+    name: "a lagging voter",
+    verdict: "degraded",
+    checks: ["quorum"],
+    statement: "Controller 3 is behind.",
+    cause: lagBehind,
+  },
+  {
+    name: "a stuck broker",
+    verdict: "critical",
+    checks: ["partitions"],
+    statement: "Controller 1 reports broker-stuck.",
+    cause(cluster) {
+      cluster.offsets.set(12, 1);
+      return cluster.run(34);
+    },
+  },
+  {
+    name: "a broker that is ahead",
+    verdict: "critical",
+    checks: ["partitions"],
+    statement: "Controller 1 reports broker-ahead.",
+    cause: ({ client }) =>
+      expect(client.log.watch({ brokerId: 12, after: 9999 }).next()).rejects.toThrow(),
+  },
+  {
+    name: "a leader that commits no changes",
+    verdict: "unavailable",
+    checks: ["quorum"],
+    statement: "Changes cannot be committed: a reason.",
+    async cause({ gateway }) {
+      gateway.intercept = (call, request) =>
+        "requiresProgress" in request ? { kind: "stalled", reason: "a reason" } : call();
+    },
+  },
+];
+
+/** Controller 3 repeats one fetch, as if its responses were lost, while the log grows. */
+async function lagBehind(cluster: RestartCluster): Promise<void> {
+  const quorum = cluster.gateway.cluster;
+  const { voters, leader_epoch: epoch } = (await cluster.client.quorum.get()).value;
+  const voter = voters.find(({ replica_id: id }) => id === 3)!;
+  const partition = {
+    currentLeaderEpoch: epoch,
+    lastFetchedEpoch: epoch,
+    fetchOffset: BigInt(voter.log_end_offset),
+    replicaDirectoryId: voter.directory_id,
+  };
+  quorum.route = (from, to) => (from === 3 || to === 3 ? "fail" : "pass");
+  await cluster.client.topics.create({ topic_name: "large", partitions_count: 1001 });
+  await cluster.run(12);
+  quorum.callAsPeer(1, "fetch", {
+    replicaState: { replicaId: 3 },
+    topics: [{ topicId: METADATA_TOPIC_ID, partitions: [partition] }],
+  });
+}
+
+/** A token with the permission of the role `--monitor`, which can see no topic. */
+async function createMonitorToken({ gateway }: RestartCluster): Promise<string> {
+  await gateway.ask("POST", "/acls", {
+    resource_type: "CLUSTER",
+    resource_name: "kafka-cluster",
+    pattern_type: "LITERAL",
+    principal: "User:monitor",
+    host: "*",
+    operation: "DESCRIBE",
+    permission: "ALLOW",
+  });
+  return gateway.makeToken("User:monitor");
+}
+
+async function respond({ gateway }: RestartCluster, route: Route): Promise<void> {
+  const request = route.request();
+  const { pathname } = new URL(request.url());
+  const file = FILES[pathname];
+  if (file !== undefined)
+    return route.fulfill({ body: file, contentType: MEDIA_TYPES[extname(pathname)] ?? "" });
+  const response = await gateway.raw(request.url(), { headers: request.headers() });
+  const headers = Object.fromEntries(response.headers);
+  return route.fulfill({ status: response.status, headers, body: await response.text() });
+}
+
+test.each(CASES)("status, doctor and the console say $verdict for $name", async (row) => {
+  const cluster = await RestartCluster.start();
+  await cluster.client.quorum.transferLeadership(1);
+  await cluster.run(2);
+  const token = await createMonitorToken(cluster);
+  await row.cause(cluster);
+  cluster.gateway.token = token;
+  const expected = VERDICTS[row.verdict];
+
+  const [statusExit, statusJson] = await cluster.command("status --json");
+  const status = JSON.parse(String(statusJson));
+  expect([statusExit, status.health]).toEqual([expected.exit, row.verdict]);
+
+  const [doctorExit, doctorJson] = await cluster.command(`doctor --json --skip ${SETUP_CHECKS}`);
+  const report: Report = JSON.parse(String(doctorJson));
+  expect([doctorExit, report.status]).toEqual([expected.exit, expected.doctor]);
+  const failed = report.checks.filter((check) => ["warning", "critical"].includes(check.status));
+  expect(failed.map(({ name }) => name)).toEqual(row.checks);
+  const messages = failed.flatMap(({ findings }) => findings.map(({ message }) => message));
+  expect(messages).toEqual(status.problems);
+
+  const page = await browser.newPage();
+  onTestFinished(() => page.close());
+  await page.route("**", (route) => respond(cluster, route));
+  await page.goto("http://127.0.0.1:8080/");
+  await expect.poll(() => page.locator(".statement").allInnerTexts()).toEqual([row.statement]);
+  expect(await page.locator(".verdict").getAttribute("class")).toBe(expected.console);
+
+  const isReady = (await cluster.gateway.raw("/readyz")).ok;
+  expect(isReady).toBe(row.verdict !== "unavailable");
+});
