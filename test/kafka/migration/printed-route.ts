@@ -80,6 +80,20 @@ export class Operator {
   }
 }
 
+/** The only step whose sentence contains `words`. */
+export function stepWith(steps: readonly PrintedStep[], words: string): PrintedStep {
+  const found = steps.filter(({ sentence }) => sentence.includes(words));
+  expect(found, `the steps with "${words}"`).toHaveLength(1);
+  return found[0]!;
+}
+
+/** The only command of a step that contains `words`. */
+export function commandWith({ commands }: PrintedStep, words: string): string {
+  const found = commands.filter((command) => command.includes(words));
+  expect(found, `the commands with "${words}"`).toHaveLength(1);
+  return found[0]!;
+}
+
 function stepOf(text: string): PrintedStep {
   const [sentence = "", ...lines] = text.split(/\n +/);
   const properties = lines.filter((line) => !line.includes(" ")).map((line) => line.split("="));

@@ -15,7 +15,7 @@ import { makeTestFolder } from "../../harness/kafka/test-folder.ts";
 import { ToolSession } from "../../harness/kafka/tool-session.ts";
 import { MAIN, runUntil } from "../../support/command.ts";
 import { SOON } from "./moving-cluster.ts";
-import { Operator, type PrintedStep, underLoad } from "./printed-route.ts";
+import { commandWith, Operator, type PrintedStep, stepWith, underLoad } from "./printed-route.ts";
 
 type Properties = Readonly<Record<string, string>>;
 
@@ -48,6 +48,8 @@ const TIMEOUTS = {
   "initial.broker.registration.timeout.ms": "240000",
 };
 const TEST_TIMEOUT_MS = 1_200_000;
+/** How often `quorate migrate check` may ask for the restart of a controller. */
+const MAX_RESTARTS = 6;
 
 /** The properties of the controller listener, for nodes and for tools. */
 function securityOf({ listener, protocol, mechanism }: Layout, folder: string): Properties {
@@ -153,26 +155,29 @@ async function startCluster(layout: Layout) {
   await session.createTopic("orders", size);
   const operator = new Operator(folder.path, tools);
   writeFileSync(join(folder.path, "client.properties"), propertiesText(Object.entries(security)));
+  const formerVoters = nodes.slice(0, layout.counts.combined);
   const check = [
     `--bootstrap-controller ${ports.map((port) => `127.0.0.1:${port}`)} --command-config client.properties`,
     ...(added.length > 0
       ? [`--controllers ${added.map(({ id, address }) => `${id}@${address}`)}`]
       : []),
-    ...ports.map((_, i) => `${nodes[i]!.name}/server.properties`),
+    ...formerVoters.map(({ name }) => `${name}/server.properties`),
   ].join(" ");
   return {
     folder: folder.path,
-    nodes,
+    formerVoters,
     added,
     session,
     operator,
+    node: (id: number): Broker => nodes.find(({ nodeId }) => nodeId === id)!,
     /** On a busy machine the registration of an Apache controller can time out, and the check then asks for a restart. */
     async check() {
-      for (;;) {
+      for (let restarts = 0; ; restarts++) {
         const route = await operator.check(check);
         const [, id] = /The controllers (\d+).* have not registered/.exec(route.head) ?? [];
         const node = nodes.find(({ nodeId }) => String(nodeId) === id);
         if (node === undefined) return route;
+        expect(restarts, route.head).toBeLessThan(MAX_RESTARTS);
         await node.stop(180_000);
         await node.start();
         await node.waitRunning(240_000);
@@ -211,9 +216,23 @@ async function startCluster(layout: Layout) {
 }
 
 async function addVoters(cluster: Awaited<ReturnType<typeof startCluster>>): Promise<void> {
-  const { operator, added, nodes } = cluster;
+  const { operator, added, formerVoters } = cluster;
   const { title, steps } = await cluster.check();
   expect(title).toBe("add Quorate voters, and restart the nodes one at a time as brokers.");
+  const additions = added.map((controller) => ({
+    controller,
+    step: stepWith(steps, `write controller-${controller.id}.properties`),
+  }));
+  const preparation = stepWith(steps, "Restart the nodes");
+  const removals = formerVoters.map((node) => ({
+    node,
+    step: stepWith(steps, `Remove voter ${node.nodeId}.`),
+  }));
+  expect(steps).toEqual([
+    ...additions.map(({ step }) => step),
+    preparation,
+    ...removals.map(({ step }) => step),
+  ]);
   /** Apache refuses a change until the controller has caught up, and one that times out can still be committed. */
   const changeVoters = async (command: string, repeated: RegExp): Promise<void> => {
     const outcome = async () => {
@@ -223,19 +242,17 @@ async function addVoters(cluster: Awaited<ReturnType<typeof startCluster>>): Pro
     await expect.poll(outcome, { timeout: 240_000, interval: 1000 }).toBe("done");
   };
   await underLoad(cluster.session, async () => {
-    for (const controller of added) {
-      const step = steps.shift()!;
+    for (const { controller, step } of additions) {
       cluster.writeProperties(controller, step);
-      await operator.succeed(step.commands[0]!);
+      await operator.succeed(commandWith(step, "quorate format"));
       await controller.start();
-      await changeVoters(step.commands[2]!, /DuplicateVoter/);
+      await changeVoters(commandWith(step, "add-controller"), /DuplicateVoter/);
     }
-    const preparation = steps.shift()!;
     for (const id of preparation.sentence.match(/\d+/g)!)
-      await cluster.restart(nodes[Number(id) - 1]!, preparation);
-    for (const [index, step] of steps.entries()) {
-      await changeVoters(step.commands[0]!, /VoterNotFound/);
-      await cluster.restart(nodes[index]!, step);
+      await cluster.restart(cluster.node(Number(id)), preparation);
+    for (const { node, step } of removals) {
+      await changeVoters(commandWith(step, "remove-controller"), /VoterNotFound/);
+      await cluster.restart(node, step);
     }
     await cluster.expectMoved();
   });
@@ -262,11 +279,10 @@ test(
       protocol: "SASL_PLAINTEXT",
       mechanism: "PLAIN",
     });
-    const [upgrade] = (await cluster.check()).steps;
+    const { steps } = await cluster.check();
+    const upgrade = commandWith(stepWith(steps, "Move the voters into the log"), "kraft.version=1");
     // Apache refuses it until each voter has reported its directory id.
-    await expect
-      .poll(() => cluster.operator.run(upgrade!.commands[0]!), SOON)
-      .toMatchObject({ status: 0 });
+    await expect.poll(() => cluster.operator.run(upgrade), SOON).toMatchObject({ status: 0 });
     await addVoters(cluster);
   },
   TEST_TIMEOUT_MS,
@@ -290,15 +306,21 @@ test(
     });
     const { title, steps } = await cluster.check();
     expect(title).toMatch(/^stop and import\. The nodes 1 serve no messages/);
-    const [node, controller] = [cluster.nodes[0]!, cluster.added[0]!];
+    const node = cluster.node(1);
+    const controller = cluster.added[0]!;
+    const configuration = stepWith(steps, "write controller-3000.properties");
+    const transfer = stepWith(steps, "Stop all controllers");
+    const controllerStart = stepWith(steps, "Move each imported/controller-<id>");
+    const brokerStart = stepWith(steps, "Start the nodes 1");
+    expect(steps).toEqual([configuration, transfer, controllerStart, brokerStart]);
     await underLoad(cluster.session, async () => {
-      cluster.writeProperties(controller, steps[0]!);
+      cluster.writeProperties(controller, configuration);
       await node.stop();
       symlinkSync(node.dataFolder, join(cluster.folder, "controller-1"));
-      await cluster.operator.succeed(steps[1]!.commands[0]!);
+      await cluster.operator.succeed(commandWith(transfer, "quorate migrate import"));
       renameSync(join(cluster.folder, "imported/controller-3000"), controller.directory);
       await controller.start();
-      await cluster.restart(node, steps[3]!);
+      await cluster.restart(node, brokerStart);
       await cluster.expectMoved();
     });
   },
@@ -310,25 +332,34 @@ test(
   async () => {
     const counts = { combined: 1, nodes: 2, newVoters: 0 };
     const cluster = await startCluster({
-      ...{ version: "4.0.2", clusterId: "my-cluster", counts, isStatic: true, isDedicated: true },
-      ...{ listener: "CTRL", protocol: "SASL_SSL", mechanism: "SCRAM-SHA-512" },
-    } as const);
+      version: "4.0.2",
+      clusterId: "my-cluster",
+      counts,
+      isStatic: true,
+      isDedicated: true,
+      listener: "CTRL",
+      protocol: "SASL_SSL",
+      mechanism: "SCRAM-SHA-512",
+    });
     const { operator, session, folder } = cluster;
-    const [controller, broker] = cluster.nodes as [Broker, Broker];
+    const controller = cluster.node(0);
+    const broker = cluster.node(1);
     const { title, steps } = await cluster.check();
     expect(title).toMatch(/^replace the controllers one at a time/);
-    const [adopt, describe] = steps[0]!.commands;
+    const replacement = stepWith(steps, "Stop controller 0");
+    const adopt = commandWith(replacement, "--adopt");
+    const describe = commandWith(replacement, "describe --replication");
     const [httpPort] = await freePorts(1);
     const { pid } = broker;
     await underLoad(session, async () => {
       await controller.stop();
       const file = join(folder, "broker-0/server.properties");
       appendFileSync(file, `quorate.http.listener=http://127.0.0.1:${httpPort}\n`);
-      await runUntil([MAIN, ...operator.argumentsOf(adopt!)], "controller-started", {
+      await runUntil([MAIN, ...operator.argumentsOf(adopt)], "controller-started", {
         cwd: folder,
       });
       await expect
-        .poll(async () => (await operator.run(describe!)).stdout, SOON)
+        .poll(async () => (await operator.run(describe)).stdout, SOON)
         .toMatch(/^0\s.*Leader\s+1\s.*Observer/m);
       await session.createTopic("after", { partitions: 1, replicationFactor: 1 });
     });
