@@ -5,6 +5,7 @@
 
 import * as v from "valibot";
 import { ErrorCode } from "../../base/error-code.ts";
+import { COMMANDS } from "../../base/operator-commands.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import { int32, withWhat } from "../../limits/call-input.ts";
@@ -52,8 +53,7 @@ interface MaintenanceContext extends BrokerFindings {
   readonly mixedQuorum: string | null;
 }
 
-export const RESTART_ADVICE =
-  "Run `quorate broker ok-to-stop <id> --wait` before each restart instead, from one script at a time. The controlled shutdown of the broker moves its leaderships.";
+export const RESTART_ADVICE = `Run ${COMMANDS.awaitSafeStop} before each restart instead, from one script at a time. The controlled shutdown of the broker moves its leaderships.`;
 
 /**
  * Responds with the broker after the change. Error codes: BROKER_ID_NOT_REGISTERED, OPERATION_NOT_ATTEMPTED (the check has failed, or
@@ -74,7 +74,7 @@ export function* decideMaintenance(
   if (maintenance !== undefined && change.holder !== null && change.holder !== maintenance.holder) {
     // After a lost response, the next holder may have reserved the broker before the request is repeated.
     if (change.what === "disable") return responseOnly(broker);
-    const message = `Broker ${brokerId} is in maintenance for "${maintenance.holder}". Wait for its end. If that client has failed, start the broker and run \`quorate broker maintenance disable ${brokerId}\`.`;
+    const message = `Broker ${brokerId} is in maintenance for "${maintenance.holder}". Wait for its end. If that client has failed, start the broker and run ${COMMANDS.endMaintenance(brokerId)}.`;
     return responseOnly(new Refusal(ErrorCode.OPERATION_NOT_ATTEMPTED, message));
   }
   if (change.what === "disable") {
@@ -109,7 +109,7 @@ function* checking(
   const { counts } = check;
   if (isOkToStop(counts, allowsUnavoidable)) return null;
   const sentences = [
-    `Stopping broker ${brokerId} would take partitions offline (${counts.offline}) or below min ISR (${counts["under-min-isr"]}). \`quorate broker ok-to-stop ${brokerId}\` names them.`,
+    `Stopping broker ${brokerId} would take partitions offline (${counts.offline}) or below min ISR (${counts["under-min-isr"]}). ${COMMANDS.checkStop(brokerId)} names them.`,
     ...check.reasons,
   ];
   if (counts.unavoidable > 0 && !allowsUnavoidable)

@@ -1,6 +1,7 @@
 /** The requests of an operator: start, pause, resume and cancel an operation, change its rate, and recommission brokers. */
 
 import { ErrorCode } from "../../base/error-code.ts";
+import { COMMANDS } from "../../base/operator-commands.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
@@ -182,11 +183,11 @@ function* decideTargets(
 function busy({ kind, state, description }: OperationState): Refusal {
   // The description of a change of the factor has the topic, which the caller may not be allowed to see.
   const name = kind === "replication-factor" ? "a change of a replication factor" : description;
-  const cancel = "or cancel it with `quorate reassignment cancel`.";
+  const cancel = `or cancel it with ${COMMANDS.cancelOperation}.`;
   const remedy =
     state === "paused"
-      ? `Continue it with \`quorate reassignment resume\`, ${cancel}`
-      : `Wait for its end with \`quorate reassignment list --wait\`${state === "running" ? `, ${cancel}` : "."}`;
+      ? `Continue it with ${COMMANDS.resumeOperation}, ${cancel}`
+      : `Wait for its end with ${COMMANDS.awaitOperation}${state === "running" ? `, ${cancel}` : "."}`;
   const message = `Another operation is ${state}: ${name}. ${remedy}`;
   return new Refusal(ErrorCode.REASSIGNMENT_IN_PROGRESS, message);
 }
@@ -262,7 +263,7 @@ function changed(
   if (change.what === "rate")
     return { ...operation, rateBytesPerSecond: change.rateBytesPerSecond };
   if (isCancelled) {
-    const message = `Cannot ${change.what} the operation: it is being cancelled. Wait for its end with \`quorate reassignment list --wait\`, and start a new one.`;
+    const message = `Cannot ${change.what} the operation: it is being cancelled. Wait for its end with ${COMMANDS.awaitOperation}, and start a new one.`;
     return new Refusal(ErrorCode.INVALID_REQUEST, message);
   }
   switch (change.what) {
@@ -275,8 +276,14 @@ function changed(
       return { ...operation, state: "running", pauseReason: null, epoch };
     case "cancel": {
       const leavingBrokerIds = without(operation.leavingBrokerIds, operation.brokerIds);
-      const rest = { ...NOT_BLOCKED, waitingMoves: 0, leavingBrokerIds };
-      return { ...operation, ...rest, state: "cancelling", pauseReason: null };
+      return {
+        ...operation,
+        ...NOT_BLOCKED,
+        waitingMoves: 0,
+        leavingBrokerIds,
+        state: "cancelling",
+        pauseReason: null,
+      };
     }
   }
 }
@@ -289,7 +296,7 @@ function recommissioned(
   if (leavingBrokerIds.length === operation.leavingBrokerIds.length) return operation;
   const draining = operation.brokerIds.find((id) => brokerIds.includes(id));
   if (draining === undefined || !isInProgress(operation)) return { ...operation, leavingBrokerIds };
-  const message = `The decommission of broker ${draining} is in progress. Cancel it with \`quorate reassignment cancel\`.`;
+  const message = `The decommission of broker ${draining} is in progress. Cancel it with ${COMMANDS.cancelOperation}.`;
   return new Refusal(ErrorCode.REASSIGNMENT_IN_PROGRESS, message);
 }
 

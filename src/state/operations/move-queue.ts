@@ -1,6 +1,7 @@
 /** The planned moves of an operation that have not started. They exist only in the memory of the active controller. */
 
 import { ErrorCode } from "../../base/error-code.ts";
+import { COMMANDS } from "../../base/operator-commands.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import { ZERO_UUID } from "../../base/uuid.ts";
@@ -25,13 +26,12 @@ const FINISHED_PER_STEP = 1024;
 const SKIPPED_PER_STEP = 8;
 
 const BELOW_MIN_ISR = "The rebalance waits, because the partition is below min.insync.replicas.";
-const START_AGAIN =
-  "The operation uses only the brokers of its start, so first cancel it with `quorate reassignment cancel`, and start it again afterwards.";
+const START_AGAIN = `The operation uses only the brokers of its start, so first cancel it with ${COMMANDS.cancelOperation}, and start it again afterwards.`;
 
 const INCOMPLETE_LIST =
   "The operation waits for the rest of its list of moves, which never arrives if its command has ended.";
 const REPEAT = "Repeat the command of the decommission.";
-const RESTART = "Run `quorate reassignment cancel`, and repeat the command of the operation.";
+const RESTART = `Run ${COMMANDS.cancelOperation}, and repeat the command of the operation.`;
 
 interface PlannedMoves extends Pick<Plan, "moveCount" | "moveAt" | "blockedCount"> {
   readonly blocked: readonly (Omit<Blocker, "reason"> & { readonly message: string })[];

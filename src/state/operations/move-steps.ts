@@ -1,5 +1,6 @@
 /** Divides a planned move into steps that add at most one replica, and decides whether the next step can start. */
 
+import { COMMANDS } from "../../base/operator-commands.ts";
 import {
   type MetadataView,
   NO_LEADER,
@@ -23,7 +24,7 @@ import { finalReplicas } from "../planning/rack-spread.ts";
 /** The limit for the whole cluster. Each OperationRecord lists all active moves. */
 export const MAX_ACTIVE_MOVES = 50;
 
-const CANCEL = "cancel the operation with `quorate reassignment cancel`";
+const CANCEL = `cancel the operation with ${COMMANDS.cancelOperation}`;
 
 export interface ReadyStep {
   readonly kind: "ready";
@@ -112,7 +113,7 @@ function destinationProblem(view: MetadataView, brokerId: number): string | null
 /** The way out if a destination will not take its replicas. */
 export function withoutDestination(view: MetadataView, brokerId: number): string {
   if (view.operation()?.kind !== "decommission") return `Otherwise ${CANCEL}.`;
-  return `If the broker is to leave too, run \`quorate broker decommission ${brokerId} --execute\`. Otherwise ${CANCEL}.`;
+  return `If the broker is to leave too, run ${COMMANDS.decommission(brokerId)}. Otherwise ${CANCEL}.`;
 }
 
 /** For a partition with a reassignment that the operation has not started. */
@@ -123,7 +124,7 @@ export function foreignReason(view: MetadataView, partition: PartitionState): st
   const { addingReplicas, removingReplicas, isr } = partition;
   const awaited = addingReplicas.length < removingReplicas.length ? target : addingReplicas;
   const reasons = lagReasons(view, partition, without(awaited, isr));
-  return `Another client is reassigning the partition to ${target.join()}. ${reasons && `${reasons} `}Wait for the end, or run \`quorate reassignment cancel <topic> <partition>\`.`;
+  return `Another client is reassigning the partition to ${target.join()}. ${reasons && `${reasons} `}Wait for the end, or run ${COMMANDS.cancelReassignment}.`;
 }
 
 /** `overridden`: a client has cancelled or replaced the reassignment. */

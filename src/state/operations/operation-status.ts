@@ -1,5 +1,6 @@
 /** Describes the operation for operators: its progress, its active moves, and what keeps it from ending. */
 
+import { COMMANDS } from "../../base/operator-commands.ts";
 import type { MetadataView, PartitionState } from "../model/metadata-view.ts";
 import { NO_LEADER } from "../model/metadata-view.ts";
 import type { ActiveMove, OperationState } from "../model/operation-state.ts";
@@ -132,7 +133,7 @@ function stallReasonOf(
     );
   if (offline !== null) return `${offline} ${withoutDestination(view, id)} ${FULL_DISK}`;
   if (from.length >= configuredMinIsr(view, topicId)) return null;
-  return `Producers with acks=all are refused until broker ${id} has caught up, because the partition had fewer replicas than min.insync.replicas. Lower that config to ${from.length}, or raise the rate with \`quorate reassignment rate\`.`;
+  return `Producers with acks=all are refused until broker ${id} has caught up, because the partition had fewer replicas than min.insync.replicas. Lower that config to ${from.length}, or raise the rate with ${COMMANDS.changeRate}.`;
 }
 
 /** The leader counts what it sends to followers in sync against its throttle, although it does not delay them (KIP-73). */
@@ -144,5 +145,5 @@ function slowReasonOf(
   if (view.operation()?.rateBytesPerSecond === 0) return age;
   const followers = replicas.length - 1;
   const factor = followers > 1 ? `${followers} times ` : "";
-  return `${age} It catches up only if the rate exceeds ${factor}what producers write to the moving partitions of broker ${leader}. \`quorate reassignment rate\` changes the rate.`;
+  return `${age} It catches up only if the rate exceeds ${factor}what producers write to the moving partitions of broker ${leader}. ${COMMANDS.changeRate} changes the rate.`;
 }

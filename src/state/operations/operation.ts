@@ -1,5 +1,6 @@
 /** The goal of an operation, and the operation as the cause of a batch. */
 
+import { OPTIONS } from "../../base/operator-commands.ts";
 import type { BatchCause } from "../../protocol/batch-cause.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
@@ -18,8 +19,7 @@ export type OperationGoal =
   | { readonly kind: "assignments"; readonly partitions: readonly Assignment[] };
 
 /** The remedy where Quorate can plan an operation, but cannot execute it. */
-export const APACHE_ADVICE =
-  "Save the plan with --save, and execute it with kafka-reassign-partitions.sh.";
+export const APACHE_ADVICE = `Save the plan with ${OPTIONS.savePlan}, and execute it with kafka-reassign-partitions.sh.`;
 
 export function operationCause({ description, principal }: OperationState): BatchCause {
   return { reason: "operation", operation: description, principal };

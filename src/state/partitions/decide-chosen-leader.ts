@@ -2,6 +2,7 @@
 
 import * as v from "valibot";
 import { ErrorCode } from "../../base/error-code.ts";
+import { OPTIONS } from "../../base/operator-commands.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import { int32, listOf, natural, shortText } from "../../limits/call-input.ts";
@@ -152,6 +153,6 @@ function unavailable(message: string): Refusal {
 }
 
 function notAccepted(loss: string): Refusal {
-  const message = `This choice can lose messages: ${loss}. To allow that, add --accept data-loss (accept_data_loss over HTTP).`;
+  const message = `This choice can lose messages: ${loss}. To allow that, add ${OPTIONS.acceptDataLoss} (accept_data_loss over HTTP).`;
   return new Refusal(ErrorCode.POLICY_VIOLATION, message);
 }

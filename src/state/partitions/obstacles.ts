@@ -3,6 +3,7 @@
  * share these sentences. They name no topic, because the reader may lack the permission to describe it.
  */
 
+import { COMMANDS, OPTIONS } from "../../base/operator-commands.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import { isInMaintenance, type MetadataView, type PartitionState } from "../model/metadata-view.ts";
 import { isActive } from "./leader-election.ts";
@@ -31,14 +32,14 @@ export function reservationOf(view: MetadataView, brokerId: number): string | nu
   const subject = `Broker ${brokerId} is in maintenance for "${broker?.maintenance?.holder}"`;
   return broker?.maintenance?.state === "recovering"
     ? `${subject} until it runs and is in sync.`
-    : `${subject}. When that work is done, run \`quorate broker maintenance disable ${brokerId}\`.`;
+    : `${subject}. When that work is done, run ${COMMANDS.endMaintenance(brokerId)}.`;
 }
 
 /** Why a broker gets no new replica; null if it can get one. */
 export function destinationObstacle(view: MetadataView, brokerId: number): string | null {
   const broker = view.broker(brokerId);
   if (view.leavingBrokerIds().includes(brokerId))
-    return `Broker ${brokerId} is decommissioned. To use it again, run \`quorate broker recommission ${brokerId}\`.`;
+    return `Broker ${brokerId} is decommissioned. To use it again, run ${COMMANDS.recommission(brokerId)}.`;
   if (broker === null || !isActive(view, brokerId)) return absenceOf(view, brokerId);
   if (broker.failedLogDirs.length > 0)
     return `Broker ${brokerId} has a failed log directory${inBrackets(broker.failedLogDirs)}. ${REPAIR}`;
@@ -86,7 +87,7 @@ export function leaderlessReason(view: MetadataView, partition: PartitionState):
     (awaited.length > 0 ? awaited : candidates).map(({ brokerId }) => brokerId),
     (id) => offlineReason(view, partition, id) ?? `The replica on broker ${id} may lack messages.`,
   );
-  return `The partition has no leader. ${reasons} If no complete replica will return, \`quorate election unclean <topic> <partition>\` compares the others, and names the choices. If all replicas are gone, the messages are lost: add \`--leader <id> --accept data-loss\` to restart the partition empty, or delete the topic.`;
+  return `The partition has no leader. ${reasons} If no complete replica will return, ${COMMANDS.electUncleanLeader} compares the others, and names the choices. If all replicas are gone, the messages are lost: add ${OPTIONS.restartEmpty} to restart the partition empty, or delete the topic.`;
 }
 
 /** The sentences about the first brokers, and the number of the others. */

@@ -4,6 +4,7 @@
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
+import { COMMANDS, OPTIONS } from "../../base/operator-commands.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import { effectiveTopicConfig } from "../configs/effective-config.ts";
@@ -172,9 +173,11 @@ function rackAdvice(view: MetadataView, rules: GoalRules): string {
     .map(({ brokerId }) => brokerId)
     .filter((id) => !rules.isDestination(id));
   const isLimited = rules.receiverIds.length < rules.destinations.length;
-  const scope = isLimited ? "Check that --to names a broker in each of their racks. " : "";
+  const scope = isLimited
+    ? `Check that ${OPTIONS.destinations} names a broker in each of their racks. `
+    : "";
   if (unusedIds.length > 0)
-    return `${scope}The plan cannot use ${brokersText(unusedIds)} now. Wait until all brokers are active, or name the destinations with --to, so that the moves wait for them. ${destinationObstacles(view, unusedIds)}`;
+    return `${scope}The plan cannot use ${brokersText(unusedIds)} now. Wait until all brokers are active, or name the destinations with ${OPTIONS.destinations}, so that the moves wait for them. ${destinationObstacles(view, unusedIds)}`;
   return `${scope}To avoid the risk, each of their racks needs another broker that may get replicas.`;
 }
 
@@ -192,11 +195,11 @@ function shortage(
   available: number,
 ): Refusal {
   const isLimited = rules.receiverIds.length < rules.destinations.length;
-  const lower = `, or lower the factor with \`quorate topic alter <topic> --replication-factor ${available} --execute\``;
+  const lower = `, or lower the factor with ${COMMANDS.changeFactor(available)}`;
   const sentences = [
     `Too few brokers: a partition with replication factor ${rules.sizeOf(partition)} would have only ${available} to choose from.`,
     unusedBrokerReasons(view, rules),
-    `${isLimited ? "Name more brokers with --to" : "Add brokers"}${available > 0 ? lower : ""}.`,
+    `${isLimited ? `Name more brokers with ${OPTIONS.destinations}` : "Add brokers"}${available > 0 ? lower : ""}.`,
   ];
   const at = { topicId, partitionIndex, topic: view.topicById(topicId)?.name ?? "" };
   const message = sentences.filter(Boolean).join(" ");

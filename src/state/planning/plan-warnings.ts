@@ -1,5 +1,6 @@
 /** What an operator should know before executing a plan. The sentences name no topics, which the reader may not be allowed to see. */
 
+import { COMMANDS, OPTIONS } from "../../base/operator-commands.ts";
 import { SeededSet } from "../../base/seeded-keys.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import { brokersText, destinationObstacles } from "../partitions/obstacles.ts";
@@ -36,9 +37,9 @@ export function planWarnings(view: MetadataView, layout: Layout, findings: Findi
       `No replica moves ${isRebalance ? "to or from" : "to"} ${brokersText(unavailable)}. ${destinationObstacles(view, unavailable)}`,
     (isRebalance || goal.kind === "decommission") &&
       view.brokers().some(({ failedLogDirs }) => failedLogDirs.length > 0) &&
-      "To replace only the replicas in failed log directories, use `quorate reassignment repair`.",
+      `To replace only the replicas in failed log directories, use ${COMMANDS.repairReplicas}.`,
     awaited.length > 0 &&
-      `The moves to ${brokersText(awaited)} wait until a replica can be created there, unless --to names only other brokers. ${destinationObstacles(view, awaited)}`,
+      `The moves to ${brokersText(awaited)} wait until a replica can be created there, unless ${OPTIONS.destinations} names only other brokers. ${destinationObstacles(view, awaited)}`,
     unfinished.length > 0 &&
       `Replicas remain on ${brokersText(unfinished)}, because their partitions are blocked or outside the scope.`,
     layout.skippedCount > 0 &&
@@ -47,7 +48,7 @@ export function planWarnings(view: MetadataView, layout: Layout, findings: Findi
       `The plan counts ${counted(reassigningPartitions, "running reassignment")} as finished.`,
     isRebalance &&
       offlinePartitions > 0 &&
-      `The plan cannot move ${counted(offlinePartitions, "offline partition")}. See \`quorate partition list --state offline\`.`,
+      `The plan cannot move ${counted(offlinePartitions, "offline partition")}. See ${COMMANDS.listOfflinePartitions}.`,
     isRebalance &&
       totals.some((total) => total > least + 1) &&
       "The counts stay uneven, because the spread over racks comes first, or because some replicas cannot move or are outside the scope.",

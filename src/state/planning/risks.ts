@@ -1,6 +1,7 @@
 /** The harm that moves can do. An operation needs the operator's acceptance of each risk. */
 
 import { ErrorCode } from "../../base/error-code.ts";
+import { OPTIONS } from "../../base/operator-commands.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import { MinIsr } from "../partitions/min-isr.ts";
@@ -66,7 +67,7 @@ export class RiskCheck {
 /** Why a running operation does not start a move with a risk that has arisen since its start. */
 export function unacceptedReason(risk: RiskName, message?: string): string {
   const explanation = message ?? MESSAGES[risk as MoveRisk];
-  return `${explanation} To accept this risk, cancel the operation and start it again with \`--accept ${risk}\`.`;
+  return `${explanation} To accept this risk, cancel the operation and start it again with ${OPTIONS.acceptRisks(risk)}.`;
 }
 
 /** POLICY_VIOLATION unless all risks are accepted. Names only the topics that the caller may describe. */
@@ -88,6 +89,6 @@ export function riskRefusal(
     return `${message} Affected partitions: ${names.join(", ")}.`;
   });
   const all = risks.map(({ risk }) => risk).join();
-  const remedy = `To start anyway, use \`--accept ${all}\`, or the field accept of POST operations.`;
+  const remedy = `To start anyway, use ${OPTIONS.acceptRisks(all)}, or the field accept of POST operations.`;
   return new Refusal(ErrorCode.POLICY_VIOLATION, [...sentences, remedy].join(" "));
 }

@@ -2,6 +2,7 @@
 
 import * as v from "valibot";
 import { ErrorCode } from "../../base/error-code.ts";
+import { COMMANDS } from "../../base/operator-commands.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
@@ -141,12 +142,19 @@ function* decideProtect(
   const records: NewRecord[] = [];
   if (!policyNames.includes(name)) {
     if (set.policies.some((policy) => policy.name === name)) {
-      const message = `Policy ${name} exists, and does not protect the topic. Replace it with \`quorate policy set\`, or delete it.`;
+      const message = `Policy ${name} exists, and does not protect the topic. Replace it with ${COMMANDS.setPolicy}, or delete it.`;
       return refused(ErrorCode.INVALID_REQUEST, message);
     }
-    const selection = { patternType: "LITERAL", pattern: topic.name } as const;
-    const rules = { deletionProtection: true, bounds: [], namePrefixes: [] };
-    const added = yield* decideSet({ name, ...selection, action: "block", ...rules }, view, set);
+    const policy = {
+      name,
+      patternType: "LITERAL",
+      pattern: topic.name,
+      action: "block",
+      deletionProtection: true,
+      bounds: [],
+      namePrefixes: [],
+    } as const;
+    const added = yield* decideSet(policy, view, set);
     if (added.response instanceof Refusal) return added;
     records.push(...added.records);
     policyNames = [...policyNames, name].sort();

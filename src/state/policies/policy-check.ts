@@ -1,12 +1,19 @@
 /** Applies the policies to the changes of one request, and collects the violations for the log. */
 
 import { ErrorCode } from "../../base/error-code.ts";
+import { COMMANDS } from "../../base/operator-commands.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { SeededMap } from "../../base/seeded-keys.ts";
 import { countSteps, type Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
-import type { PolicyGuard, TopicPolicy } from "../model/topic-policy.ts";
+import type {
+  ChangedConfig,
+  ChangedResource,
+  PolicyGuard,
+  TopicPolicy,
+  TopicShape,
+} from "../model/topic-policy.ts";
 import { nameProblem, sizeProblem } from "./bounds.ts";
 import {
   type Configs,
@@ -76,9 +83,9 @@ export class PolicyCheck implements PolicyGuard {
   }
 
   *checkingCreation(
-    ...[topic, { partitions, replicationFactor }, configs]: Parameters<
-      PolicyGuard["checkingCreation"]
-    >
+    topic: string,
+    { partitions, replicationFactor }: TopicShape,
+    configs: ReadonlyMap<string, string>,
   ): Steps<Refusal | null> {
     if (isInternal(topic)) return null;
     const check = this;
@@ -132,9 +139,8 @@ export class PolicyCheck implements PolicyGuard {
   }
 
   *checkingConfigs(
-    ...[{ resourceType: type, resourceName: name }, changes]: Parameters<
-      PolicyGuard["checkingConfigs"]
-    >
+    { resourceType: type, resourceName: name }: ChangedResource,
+    changes: readonly ChangedConfig[],
   ): Steps<Refusal | null> {
     const isTopic = type === ConfigResource.TOPIC;
     const setsDefault =
@@ -288,9 +294,9 @@ function refusalOf(policy: string, finding: Finding): Refusal {
   const problem = isLong ? `${finding.problem.slice(0, MAX_PROBLEM_LENGTH)}..` : finding.problem;
   const topic = isHidden ? "<hidden>" : finding.topic;
   const message = {
-    protection: `Policy ${policy} protects topic ${topic}: ${problem}. To allow this for an hour, run \`quorate topic unprotect ${topic}\`.`,
-    bound: `Policy ${policy} limits topic ${topic}: ${problem}. To allow this, replace the policy or add a more specific one with \`quorate policy set\`.`,
-    total: `Policy ${policy} limits topic ${topic}: ${problem}. To allow this, replace the policy with \`quorate policy set\`, or run \`quorate policy delete ${policy}\`.`,
+    protection: `Policy ${policy} protects topic ${topic}: ${problem}. To allow this for an hour, run ${COMMANDS.unprotectTopic(topic)}.`,
+    bound: `Policy ${policy} limits topic ${topic}: ${problem}. To allow this, replace the policy or add a more specific one with ${COMMANDS.setPolicy}.`,
+    total: `Policy ${policy} limits topic ${topic}: ${problem}. To allow this, replace the policy with ${COMMANDS.setPolicy}, or run ${COMMANDS.deletePolicy(policy)}.`,
   }[rule];
   return new Refusal(ErrorCode.POLICY_VIOLATION, message);
 }

@@ -1,0 +1,42 @@
+/**
+ * The commands and options that messages of the state machine recommend, as a message shows them.
+ * A message reaches Kafka's tools and HTTP clients unchanged, so it must name its remedy itself.
+ * The decisions choose a remedy, and only this file knows how the command line spells it.
+ */
+
+function command(words: string): string {
+  return `\`quorate ${words}\``;
+}
+
+export const COMMANDS = {
+  checkStop: (brokerId: number) => command(`broker ok-to-stop ${brokerId}`),
+  awaitSafeStop: command("broker ok-to-stop <id> --wait"),
+  endMaintenance: (brokerId: number) => command(`broker maintenance disable ${brokerId}`),
+  decommission: (brokerId: number) => command(`broker decommission ${brokerId} --execute`),
+  recommission: (brokerId: number) => command(`broker recommission ${brokerId}`),
+
+  awaitOperation: command("reassignment list --wait"),
+  cancelOperation: command("reassignment cancel"),
+  resumeOperation: command("reassignment resume"),
+  changeRate: command("reassignment rate"),
+  cancelReassignment: command("reassignment cancel <topic> <partition>"),
+  repairReplicas: command("reassignment repair"),
+  changeFactor: (factor: number) =>
+    command(`topic alter <topic> --replication-factor ${factor} --execute`),
+
+  listOfflinePartitions: command("partition list --state offline"),
+  electUncleanLeader: command("election unclean <topic> <partition>"),
+
+  setPolicy: command("policy set"),
+  deletePolicy: (policy: string) => command(`policy delete ${policy}`),
+  unprotectTopic: (topic: string) => command(`topic unprotect ${topic}`),
+} as const;
+
+export const OPTIONS = {
+  destinations: "--to",
+  savePlan: "--save",
+  /** `risks` has the names of the risks, separated by commas. */
+  acceptRisks: (risks: string) => `\`--accept ${risks}\``,
+  acceptDataLoss: "--accept data-loss",
+  restartEmpty: "`--leader <id> --accept data-loss`",
+} as const;
