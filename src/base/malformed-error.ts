@@ -8,13 +8,19 @@ export class MalformedError extends Error {
 }
 
 /**
+ * Marks the errors about the data of a newer build. When a Durable Object fails, its caller gets
+ * nothing but the message, in which `faultOfError` looks for these words.
+ */
+export const OF_NEWER_BUILD = "written by a newer build";
+
+/**
  * The bytes have passed their checksum, but have a type or a version that this build does not know. They are not damaged, so no
  * repair may discard them, and no older copy may silently take their place.
  */
 export class NewerFormatError extends MalformedError {
   /** `subject` is for example "version 2 of TopicRecord". */
   constructor(subject: string) {
-    super(`${subject} was written by a newer build`);
+    super(`${subject} was ${OF_NEWER_BUILD}`);
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { assert } from "../base/assert.ts";
 import { DamageError } from "../base/damage-error.ts";
+import { OF_NEWER_BUILD } from "../base/malformed-error.ts";
 import { reportingDamage, type Sql } from "../base/sql.ts";
 import { checksumOf, onlyRow, openTable, parseObject, type Table } from "../base/verified-table.ts";
 import type { FormatDocument } from "./api/format-document.ts";
@@ -85,8 +86,8 @@ function refuseOtherVersion(sql: Sql): void {
   if (version === undefined || version === STORAGE_VERSION) return;
   // A flipped bit also changes the version, but fails the checksum. The first versions had no column for it.
   if (checksum !== undefined && checksum !== checksumOf([version, document])) return;
-  const age = Number(version) > STORAGE_VERSION ? "a newer" : "an older";
+  const origin = Number(version) > STORAGE_VERSION ? OF_NEWER_BUILD : "written by an older build";
   throw new UnsupportedStorageError(
-    `Unsupported storage version ${version}: the data was written by ${age} build, and this one needs version ${STORAGE_VERSION}. Use that build. To change builds, run \`quorate backup\` with it, and then \`quorate restore\` with this one into an empty folder or deployment. See docs/operating/backup.md`,
+    `Unsupported storage version ${version}: the data was ${origin}, and this one needs version ${STORAGE_VERSION}. Use that build. To change builds, run \`quorate backup\` with it, and then \`quorate restore\` with this one into an empty folder or deployment. See docs/operating/backup.md`,
   );
 }

@@ -8,6 +8,7 @@ import { ErrorCode } from "../../base/error-code.ts";
 import type { Prng } from "../../base/prng.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { countSteps, type Steps } from "../../base/steps.ts";
+import { ALL_FENCED } from "../model/kafka-wording.ts";
 import { type BrokerState, isInMaintenance, type MetadataView } from "../model/metadata-view.ts";
 
 interface PlacementRequest {
@@ -66,7 +67,7 @@ export function placeReplicas(
     );
   }
   if (unfenced === 0) {
-    return refused("All brokers are currently fenced, or have all their log directories cordoned.");
+    return refused(`${ALL_FENCED}, or have all their log directories cordoned.`);
   }
   if (replicationFactor > usable.length) {
     return refused(

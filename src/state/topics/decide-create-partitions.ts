@@ -16,6 +16,7 @@ import {
   type RecordGroup,
   responseOnly,
 } from "../model/decision.ts";
+import { ALL_FENCED, unableToReplicate } from "../model/kafka-wording.ts";
 import type { MetadataView, TopicState } from "../model/metadata-view.ts";
 import type { PolicyGuard } from "../model/topic-policy.ts";
 import {
@@ -230,6 +231,6 @@ function place(
   if (placement instanceof Refusal) return placement;
   if (placement.every((replicas) => initialIsr(view, replicas).length > 0)) return placement;
   const { replicationFactor } = request;
-  const message = `Unable to replicate the partition ${replicationFactor} time(s): All brokers are currently fenced or in controlled shutdown.`;
+  const message = unableToReplicate(replicationFactor, `${ALL_FENCED} or in controlled shutdown.`);
   return new Refusal(ErrorCode.INVALID_REPLICATION_FACTOR, message);
 }

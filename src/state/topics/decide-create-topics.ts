@@ -20,6 +20,7 @@ import {
   type RecordGroup,
   responseOnly,
 } from "../model/decision.ts";
+import { ALL_FENCED, unableToReplicate } from "../model/kafka-wording.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
 import { canCollide, collisionForm, topicNameRefusal } from "../model/topic-name.ts";
 import type { PolicyGuard } from "../model/topic-policy.ts";
@@ -222,9 +223,14 @@ function createdTopic(
   topicId: Uuid,
   placed: readonly { readonly replicas: readonly number[] }[],
 ): Result {
-  const created = { name, topicId, errorMessage: null };
   if (!context.permissions.mayDescribeConfigs(name))
-    return { ...created, topicConfigErrorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, configs: [] };
+    return {
+      name,
+      topicId,
+      errorMessage: null,
+      topicConfigErrorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+      configs: [],
+    };
   const hasConfigs = context.version >= FIRST_VERSION_WITH_CONFIGS;
   const configs = hasConfigs ? effectiveTopicConfigs(view, overridesOf(requested)) : [];
   const replicationFactor = placed[0]?.replicas.length ?? USE_DEFAULT;
@@ -340,7 +346,7 @@ function place({ view, context }: Creation, topic: RequestedTopic): Placed[] | R
   if (placement instanceof Refusal) {
     return new Refusal(
       ErrorCode.INVALID_REPLICATION_FACTOR,
-      `Unable to replicate the partition ${replicationFactor} time(s): ${placement.message}`,
+      unableToReplicate(replicationFactor, placement.message),
     );
   }
   const placed: Placed[] = [];
@@ -348,7 +354,7 @@ function place({ view, context }: Creation, topic: RequestedTopic): Placed[] | R
   if (placed.every(({ isr }) => isr.length > 0)) return placed;
   return new Refusal(
     ErrorCode.INVALID_REPLICATION_FACTOR,
-    `Unable to replicate the partition ${replicationFactor} time(s): All brokers are currently fenced or in controlled shutdown.`,
+    unableToReplicate(replicationFactor, `${ALL_FENCED} or in controlled shutdown.`),
   );
 }
 

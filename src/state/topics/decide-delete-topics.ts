@@ -15,6 +15,7 @@ import {
   type RecordGroup,
   responseOnly,
 } from "../model/decision.ts";
+import { NOT_HOSTED } from "../model/kafka-wording.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import type { PolicyGuard } from "../model/topic-policy.ts";
 import { type MutationQuota, QuotaUsage, type TopicDecision } from "../quotas/mutation-quota.ts";
@@ -212,7 +213,7 @@ function unknownName(name: string): Result {
   return {
     name,
     errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-    errorMessage: "This server does not host this topic-partition.",
+    errorMessage: `${NOT_HOSTED}-partition.`,
   };
 }
 
@@ -221,7 +222,7 @@ function unknownId(topicId: Uuid): Result {
     name: null,
     topicId,
     errorCode: ErrorCode.UNKNOWN_TOPIC_ID,
-    errorMessage: "This server does not host this topic ID.",
+    errorMessage: `${NOT_HOSTED} ID.`,
   };
 }
 

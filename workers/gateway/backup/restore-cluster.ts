@@ -23,6 +23,7 @@ import {
   timedCall,
 } from "../quorum/create-cluster.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
+import { ClusterExistsError } from "../quorum/reply-error.ts";
 
 type Deployment = Pick<QuorumClient, "directory" | "timers">;
 
@@ -62,7 +63,7 @@ export async function readProgress(
   const formatted = statuses.filter(({ document }) => document !== null);
   const other = formatted.find(({ document }) => document?.restore?.restoreId !== restoreId);
   if (other !== undefined) {
-    throw conflict(
+    throw new ClusterExistsError(
       `A cluster already exists: ${other.document?.clusterId}. A restore needs a deployment whose controllers are all empty. Nothing was changed.`,
     );
   }

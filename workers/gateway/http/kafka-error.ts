@@ -1,6 +1,7 @@
 /** Maps Kafka errors to HTTP statuses and error codes. */
 
 import { ErrorCode, type ErrorName, errorName } from "../../../src/base/error-code.ts";
+import { ALL_FENCED, NOT_HOSTED, placementReason } from "../../../src/state/model/kafka-wording.ts";
 
 export type ErrorStatus =
   | 400
@@ -126,9 +127,9 @@ export const NO_USABLE_BROKER =
 
 /** The controller uses Kafka's messages, of which some mislead an HTTP client. */
 function plainMessage(message: string): string {
-  if (message.startsWith("This server does not host this topic")) return "";
-  const reason = message.replace(/^Unable to replicate the partition \d+ time\(s\): /, "");
-  return reason.startsWith("All brokers are currently fenced") ? NO_USABLE_BROKER : reason;
+  if (message.startsWith(NOT_HOSTED)) return "";
+  const reason = placementReason(message);
+  return reason.startsWith(ALL_FENCED) ? NO_USABLE_BROKER : reason;
 }
 
 /** The error response for a Kafka error with Kafka's message, or without one. */

@@ -18,6 +18,7 @@ import { badRequest, HttpError, kafkaError, unavailable } from "../http/kafka-er
 import { newUuid } from "../http/kafka-uuid.ts";
 import { askVoters, type ControllerDirectory } from "./controller-directory.ts";
 import { readiness } from "./readiness.ts";
+import { ClusterExistsError } from "./reply-error.ts";
 
 interface CreateRequest {
   readonly clusterId: string | null;
@@ -114,7 +115,7 @@ export async function isPartiallyCreated(
 export function checkNotRecovering(statuses: readonly ControllerStatus[]): void {
   const recovering = statuses.find(({ role }) => role === RECOVERING);
   if (recovering === undefined) return;
-  throw conflict(
+  throw new ClusterExistsError(
     `A cluster already exists, and its controller ${recovering.controllerId} recovers from damaged storage: see docs/operating/faults.md. Nothing was changed.`,
   );
 }
@@ -124,7 +125,9 @@ export function checkFirstVoters(statuses: readonly ControllerStatus[]): void {
   for (const { document, voters } of statuses) {
     if (document === null) continue;
     if (document.joining !== undefined || !hasControllers(document, voters ?? document.controllers))
-      throw conflict(`A cluster already exists: ${document.clusterId}. Nothing was changed.`);
+      throw new ClusterExistsError(
+        `A cluster already exists: ${document.clusterId}. Nothing was changed.`,
+      );
   }
 }
 
@@ -236,7 +239,9 @@ function unfinishedDocument(
   if (first === undefined) return null;
   const ids = [...new Set(found.map(({ clusterId }) => clusterId))];
   if (isComplete(first, documents) || ids.length > 1) {
-    throw conflict(`A cluster already exists: ${ids.join(", ")}. Nothing was changed.`);
+    throw new ClusterExistsError(
+      `A cluster already exists: ${ids.join(", ")}. Nothing was changed.`,
+    );
   }
   return first;
 }

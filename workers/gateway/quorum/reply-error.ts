@@ -29,6 +29,13 @@ export class UnknownClusterError extends HttpError {
   }
 }
 
+/** Refuses to create or restore a cluster on controllers that have one. */
+export class ClusterExistsError extends HttpError {
+  constructor(message: string) {
+    super(409, 409, message);
+  }
+}
+
 /** Returns the reply of the active controller; throws when there is none. */
 export function replyOf(outcome: LeaderOutcome): ApiReply {
   switch (outcome.kind) {

@@ -7,7 +7,7 @@ import { DEFAULT_CLUSTER } from "../../bindings/cluster-record.ts";
 import { basePathOf, clusterNameOf, rootPathOf } from "../http/base-path.ts";
 import { clusterParameter } from "../http/cluster-parameter.ts";
 import type { HttpError } from "../http/kafka-error.ts";
-import { UnknownClusterError } from "../quorum/reply-error.ts";
+import { ClusterExistsError, UnknownClusterError } from "../quorum/reply-error.ts";
 import { CLUSTERS } from "../routing/cluster-path.ts";
 import type { GatewayContext } from "../routing/gateway-context.ts";
 
@@ -27,7 +27,7 @@ export function nameAdvice(error: HttpError, context: GatewayContext): string | 
     const path = `${root}${basePathOf(given)}${CLUSTERS}/${encodeURIComponent(clusterParameter(error.clusterId))}`;
     return `The cluster named ${name} is at ${path}. ${others}`;
   }
-  if (error.status === 409 && error.message.startsWith("A cluster already exists"))
+  if (error instanceof ClusterExistsError)
     return 'A further cluster needs its own "name", not only another "cluster_id".';
   if (error.status !== 401) return null;
   if (error.headers["Quorate-Error-Reason"] === "not-an-access-token")

@@ -8,9 +8,9 @@ import { AclOperation, CLUSTER_NAME, ResourceType } from "../../../src/protocol/
 import { bootstrapTokenError, firstAccessToken, firstTokenSecret } from "../auth/bootstrap.ts";
 import { clusterNameOf } from "../http/base-path.ts";
 import { badRequest, HttpError } from "../http/kafka-error.ts";
-import { conflict, createCluster, isHost, isPartiallyCreated } from "../quorum/create-cluster.ts";
+import { createCluster, isHost, isPartiallyCreated } from "../quorum/create-cluster.ts";
 import type { QuorumClient } from "../quorum/quorum-client.ts";
-import { NotFormattedError } from "../quorum/reply-error.ts";
+import { ClusterExistsError, NotFormattedError } from "../quorum/reply-error.ts";
 import { CLUSTER, CLUSTERS } from "../routing/cluster-path.ts";
 import { baseUrl } from "../routing/gateway-context.ts";
 import {
@@ -181,7 +181,9 @@ const create = route({
     const token = hasBootstrapToken ? (await makeToken(document.clusterId)).token : null;
     const isRevoked = token !== null && hadLeader && !(await quorumClient.isValidToken(token));
     if (isRevoked && wasComplete)
-      throw conflict(`A cluster already exists: ${document.clusterId}. Nothing was changed.`);
+      throw new ClusterExistsError(
+        `A cluster already exists: ${document.clusterId}. Nothing was changed.`,
+      );
     quorumClient.request.isReplayed = wasComplete;
     const links = new Links(context, document.clusterId);
     const voters = document.controllers.map(({ id, directoryId, host, port }) => ({
