@@ -14,7 +14,6 @@ import {
   controllerConfig,
   WITHOUT_AUTHORIZER,
 } from "../../src/controller/config/controller-config.ts";
-import { hasEffect } from "../../src/controller/properties/ignored-properties.ts";
 import type { Properties } from "../../src/controller/properties/listeners.ts";
 import {
   type Address,
@@ -22,6 +21,7 @@ import {
   type NodeConfig,
   nodeConfig,
 } from "../../src/controller/properties/node-config.ts";
+import { hasEffect } from "../../src/controller/properties/property-readers.ts";
 import { missingJaasWarnings } from "../../src/controller/properties/sasl-config.ts";
 import { VOTER_PRINCIPALS_PROPERTY } from "../../src/controller/properties/voter-principals.ts";
 import { isSameAddress } from "../../src/raft/membership/peer-endpoints.ts";

@@ -43,8 +43,8 @@ export type PrintEvent = (line: string, receivedAt?: Date) => void;
 export class ControllerOutput {
   readonly #print: PrintEvent;
   readonly #rejected = Promise.withResolvers<string>();
-  /** Null once lines are printed as they arrive. */
-  #held: { readonly line: string; readonly receivedAt: Date }[] | null = [];
+  readonly #held: { readonly line: string; readonly receivedAt: Date }[] = [];
+  #isReleased = false;
   /** Why the active controller has rejected the properties; null unless it has. */
   rejection: string | null = null;
 
@@ -61,14 +61,14 @@ export class ControllerOutput {
     if (line.startsWith('{"event":"configuration-rejected"')) {
       this.rejection = String(parseEvent(line)?.reason);
       this.#rejected.resolve(this.rejection);
-    } else if (this.#held === null) this.#print(line);
+    } else if (this.#isReleased) this.#print(line);
     else this.#held.push({ line, receivedAt: new Date() });
   }
 
   /** Prints the lines so far, and further ones as they arrive. */
   release(): void {
-    for (const { line, receivedAt } of this.#held ?? []) this.#print(line, receivedAt);
-    this.#held = null;
+    for (const { line, receivedAt } of this.#held.splice(0)) this.#print(line, receivedAt);
+    this.#isReleased = true;
   }
 }
 
@@ -173,8 +173,17 @@ export async function start(
     recordProtection(data, options.properties);
     if (options.demo) closeDemo = await startDemo(client, data);
     const seconds = ((performance.now() - startedMs) / 1000).toFixed(1);
-    const mode = { isLaunched: options.processes, isTemporary: options.temporary === true };
-    const summary = { data, baseUrl, clusterId, isNew, endpoints, seconds, isRequired, ...mode };
+    const summary = {
+      data,
+      baseUrl,
+      clusterId,
+      isNew,
+      endpoints,
+      seconds,
+      isRequired,
+      isLaunched: options.processes,
+      isTemporary: options.temporary === true,
+    };
     for (const line of describeQuorum(summary, options.demo)) print(line);
     for (const line of describeToken(accessToken, summary)) print(line);
     bootstrap?.remove();
@@ -237,7 +246,8 @@ function checkLayout(data: string, processes: boolean): void {
       `${data} was written by an unreleased build. Run \`quorate backup\` with that build, and \`quorate restore\` into a new folder with this one.`,
     );
   }
-  const [single, launched] = [singleFolder(data), processesFolder(data)];
+  const single = singleFolder(data);
+  const launched = processesFolder(data);
   if (existsSync(processes ? single : launched)) {
     throw new Error(
       `The cluster in ${data} was created ${processes ? "without" : "with"} --processes, and must be started the same way. For a new cluster, use --data for another folder.`,

@@ -31,9 +31,8 @@ export class HostFaults {
   readonly #faults = new Faults(this.#events, this.counts);
   #failuresMs: number[] = [];
   #damage: Damage | undefined;
-  #hasStarted = false;
-  /** Whether an object has started and no failure of it is known. */
-  #isRunning = false;
+  /** The latest object of the controller. It counts as running until a failure of it is known. */
+  #object: "none" | "running" | "failed" = "none";
 
   constructor(controllerId: number, writeLine: (line: string) => void = console.log) {
     this.#controllerId = controllerId;
@@ -42,7 +41,7 @@ export class HostFaults {
 
   /** Whether a call to the object is likely to fail. */
   get isFailing(): boolean {
-    return !this.#isRunning || this.#faults.current.length > 0;
+    return this.#object !== "running" || this.#faults.current.length > 0;
   }
 
   /** Whether a write has failed for lack of space, and none has succeeded since. */
@@ -52,19 +51,19 @@ export class HostFaults {
 
   /** Records the start of an object. Returns whether it replaces an earlier one. */
   onStart(nowMs: number): boolean {
-    if (this.#isRunning) this.onFailure(UNEXPLAINED, nowMs);
-    const isRestart = this.#hasStarted;
-    this.#hasStarted = true;
-    this.#isRunning = true;
+    if (this.#object === "running") this.onFailure(UNEXPLAINED, nowMs);
+    const isRestart = this.#object !== "none";
+    this.#object = "running";
     return isRestart;
   }
 
   /** Records that the object ends with an error. Returns the message for its callers. */
   onFailure(message: string, nowMs: number): string {
-    if (!this.#isRunning || this.onCallFailed(message, nowMs)) return message;
-    this.#isRunning = false;
+    if (this.#object !== "running" || this.onCallFailed(message, nowMs)) return message;
+    this.#object = "failed";
     this.#expireFailures(nowMs);
-    if (this.#failuresMs.push(nowMs) >= LOOP_FAILURES || this.#faults.has("restart-loop")) {
+    this.#failuresMs.push(nowMs);
+    if (this.#failuresMs.length >= LOOP_FAILURES || this.#faults.has("restart-loop")) {
       this.#faults.raise("restart-loop", message, nowMs);
     }
     this.#log(nowMs);
@@ -87,7 +86,7 @@ export class HostFaults {
   onCallFailed(message: string, nowMs: number): boolean {
     const name = faultOfError(message);
     if (name === null || name === "restart-loop") return false;
-    this.#isRunning = false;
+    if (this.#object === "running") this.#object = "failed";
     this.#faults.raise(name, message, nowMs);
     this.#log(nowMs);
     return true;

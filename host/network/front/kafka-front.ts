@@ -24,16 +24,16 @@ const REQUEST_WAIT_MS = 1000;
 
 /** Watches a new connection. Returns the function that closes it if workerd has ended it without any response. */
 export function watchForDialer(socket: Socket): () => void {
-  let isDialer: boolean | null = null;
+  let client: "unknown" | "dialer" | "other" = "unknown";
   socket.prependOnceListener("data", (bytes: Buffer) => {
-    isDialer = bytes.includes(CONTROLLER_SOFTWARE_NAME);
+    client = bytes.includes(CONTROLLER_SOFTWARE_NAME) ? "dialer" : "other";
   });
   const close = (): void => {
-    if (isDialer === true) socket.write(RESPONSE);
+    if (client === "dialer") socket.write(RESPONSE);
     socket.destroySoon();
   };
   return () => {
-    if (isDialer !== null || socket.destroyed) return close();
+    if (client !== "unknown" || socket.destroyed) return close();
     const timer = setTimeout(close, REQUEST_WAIT_MS);
     socket.once("data", close).once("close", () => clearTimeout(timer));
     socket.resume();
@@ -66,7 +66,9 @@ export function startKafkaFront(options: KafkaFrontOptions): Promise<Front> {
     const handshakeTimeout = acceptor.limits.loginTimeoutMs;
     const tlsServer = createTlsServer({ ...tls.serverOptions(), handshakeTimeout });
     acceptor.acceptTls(tlsServer, tls);
-    accept = (tcp) => void tlsServer.emit("connection", tcp);
+    accept = (tcp) => {
+      tlsServer.emit("connection", tcp);
+    };
   }
   // A TCP server stands before the TLS server, so that the rate also delays the handshakes.
   const server = createServer({ ...TCP_OPTIONS, pauseOnConnect: true });

@@ -25,18 +25,22 @@ export interface DirectoryLock {
   release(): void;
 }
 
+/** Why a lock was not obtained: it has another owner, or this machine lacks that kind of lock. */
+type NoLock = "taken" | "unavailable";
+
 /** The garbage collector would close a database without a reference, and so release its lock. */
 const lockedFiles = new Set<DatabaseSync>();
 
 /** Locks an existing directory. Returns null if it is locked, also by this process. Throws if it cannot be locked. */
 export function tryLock(directory: string): DirectoryLock | null {
   const { ino } = statSync(directory);
-  let descriptor = tryFlock(directory);
-  if (descriptor === null) return null;
-  let file: DatabaseSync | null | undefined;
+  const flock = tryFlock(directory);
+  if (flock === "taken") return null;
+  let descriptor = flock === "unavailable" ? undefined : flock;
+  let file: DatabaseSync | NoLock = "unavailable";
   const release = (): void => {
-    if (file && lockedFiles.delete(file)) file.close();
-    if (typeof descriptor === "number") closeSync(descriptor);
+    if (typeof file === "object" && lockedFiles.delete(file)) file.close();
+    if (descriptor !== undefined) closeSync(descriptor);
     descriptor = undefined;
   };
   try {
@@ -45,37 +49,35 @@ export function tryLock(directory: string): DirectoryLock | null {
     release();
     throw error;
   }
-  if (file === undefined && descriptor === undefined) {
+  if (file === "unavailable" && flock === "unavailable") {
     throw new Error(
       `Cannot lock ${directory}. Use Node 22.13 or newer, or install flock from util-linux.`,
     );
   }
-  if (file) lockedFiles.add(file);
+  if (typeof file === "object") lockedFiles.add(file);
   // The previous owner may have renamed the directory before it released the lock.
   const isSame = statSync(directory, { throwIfNoEntry: false })?.ino === ino;
-  if (file !== null && isSame) return { descriptor, release };
+  if (file !== "taken" && isSame) return { descriptor, release };
   release();
   return null;
 }
 
 /** Whether a process has locked a directory. Changes no file, but a simultaneous `tryLock` can fail. */
 export function isLocked(directory: string): boolean {
-  const descriptor = tryFlock(directory);
-  if (descriptor === null) return true;
-  if (descriptor !== undefined) closeSync(descriptor);
+  const flock = tryFlock(directory);
+  if (flock === "taken") return true;
+  if (flock !== "unavailable") closeSync(flock);
   const path = join(directory, LOCK_FILE);
-  const file = existsSync(path) ? tryFcntlLock(path, { readOnly: true }) : undefined;
-  file?.close();
-  return file === null;
+  if (!existsSync(path)) return false;
+  const file = tryFcntlLock(path, { readOnly: true });
+  if (typeof file === "object") file.close();
+  return file === "taken";
 }
 
-/** Null if the lock is taken, undefined if it is not available. SQLite locks a range that Kafka's lock of the whole file includes. */
-function tryFcntlLock(
-  path: string,
-  { readOnly }: { readOnly: boolean },
-): DatabaseSync | null | undefined {
+/** The database that holds the lock. SQLite locks a range that Kafka's lock of the whole file includes. */
+function tryFcntlLock(path: string, { readOnly }: { readOnly: boolean }): DatabaseSync | NoLock {
   const sqlite = loadNodeSqlite();
-  if (sqlite === undefined) return undefined;
+  if (sqlite === undefined) return "unavailable";
   let database: DatabaseSync | undefined;
   try {
     database = withPrivateUmask(() => new sqlite.DatabaseSync(path, { readOnly }));
@@ -87,7 +89,7 @@ function tryFcntlLock(
   } catch (cause) {
     database?.close();
     const { errcode = 0, message } = cause as Error & { errcode?: number };
-    if (errcode % 256 === SQLITE_BUSY) return null;
+    if (errcode % 256 === SQLITE_BUSY) return "taken";
     throw new Error(
       `Cannot lock ${path}: ${message}. It must be an empty file that this user can write.`,
       { cause },
@@ -95,16 +97,16 @@ function tryFcntlLock(
   }
 }
 
-/** The descriptor that holds the lock; null if the lock is taken, undefined if it is not available. */
-function tryFlock(directory: string): number | null | undefined {
+/** The descriptor that holds the lock. */
+function tryFlock(directory: string): number | NoLock {
   if (process.platform === "darwin") {
     try {
       return openSync(directory, constants.O_RDONLY | constants.O_NONBLOCK | O_EXLOCK);
     } catch (error) {
-      return (error as NodeJS.ErrnoException).code === "EAGAIN" ? null : undefined;
+      return (error as NodeJS.ErrnoException).code === "EAGAIN" ? "taken" : "unavailable";
     }
   }
-  if (process.platform !== "linux") return undefined;
+  if (process.platform !== "linux") return "unavailable";
   const descriptor = openSync(directory, "r");
   // The lock belongs to the open file, so it remains after the program has exited.
   const { status } = spawnSync("flock", ["-n", "3"], {
@@ -112,5 +114,5 @@ function tryFlock(directory: string): number | null | undefined {
   });
   if (status === 0) return descriptor;
   closeSync(descriptor);
-  return status === FLOCK_CONFLICT_STATUS ? null : undefined;
+  return status === FLOCK_CONFLICT_STATUS ? "taken" : "unavailable";
 }

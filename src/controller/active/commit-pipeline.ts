@@ -17,7 +17,7 @@ import { changesAdmission } from "../../state/record-effects.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 import type { LocalMetadata } from "../metadata/local-metadata.ts";
 import { notControllerMessage } from "../quorum/not-controller.ts";
-import type { Responder } from "../quorum/responder.ts";
+import type { ResponseSender } from "../quorum/responder.ts";
 import type { ControllerMetrics } from "../reporting/controller-metrics.ts";
 import type { Scheduler } from "../scheduling/scheduler.ts";
 import { type PendingRead, PendingReads } from "./pending-reads.ts";
@@ -96,14 +96,14 @@ export class CommitPipeline {
    * appended, not even a stored response, the decision may be based on an outdated state because another controller leads by
    * now: when `linearizable`, its response waits for a read barrier.
    */
-  write(decision: Decision<object>, responder: Responder, options: WriteOptions): void {
+  write(decision: Decision<object>, responder: ResponseSender, options: WriteOptions): void {
     complete(this.writing(decision, responder, options));
   }
 
   /** The same in steps, for a decision with many records. */
   *writing(
     decision: Decision<object>,
-    responder: Responder,
+    responder: ResponseSender,
     { deadlineMs, linearizable, responseRecords }: WriteOptions,
   ): Steps<void> {
     const { replica, scheduler } = this.#parts;
@@ -141,7 +141,7 @@ export class CommitPipeline {
   }
 
   /** Calls `onConfirmed` when the newest state is committed and a majority has confirmed this leader, or else `refuse`. */
-  confirm(refuse: Responder["refuse"], onConfirmed: (at: OffsetAndEpoch) => void): void {
+  confirm(refuse: ResponseSender["refuse"], onConfirmed: (at: OffsetAndEpoch) => void): void {
     const at = { offset: this.#parts.metadata.log.endOffset - 1, epoch: this.#epoch };
     const responder = { respond: () => onConfirmed(at), refuse };
     this.write(responseOnly({}), responder, { deadlineMs: 0, linearizable: true });
@@ -220,10 +220,11 @@ export class CommitPipeline {
     const view = metadata.committedView();
     const at = { offset: highWatermark - 1, epoch: this.#epoch };
     for (const read of confirmed) {
-      const run = () =>
-        view.offset >= metadata.log.oldestOffset
-          ? read.run(view, at)
-          : void read.onFailed(ErrorCode.REQUEST_TIMED_OUT, "The state of the read has expired.");
+      const run = () => {
+        if (view.offset >= metadata.log.oldestOffset) return read.run(view, at);
+        read.onFailed(ErrorCode.REQUEST_TIMED_OUT, "The state of the read has expired.");
+        return undefined;
+      };
       scheduler.enqueue({ lane: "read", owner: read.owner, onOverload: read.onOverload, run });
     }
     scheduler.work();

@@ -58,17 +58,20 @@ export function controllerTasks(scope: DecisionScope): PeriodicTask[] {
   if (settings.tokenHmacs !== null) {
     tasks.push({
       name: "expire-delegation-tokens",
+      isExpiry: true,
       intervalMs: config.delegationTokenExpiryCheckIntervalMs,
       run: expiry(scope, decideRemoveExpiredTokens),
     });
   }
   tasks.push({
     name: "expire-access-tokens",
+    isExpiry: true,
     intervalMs: ACCESS_TOKEN_CHECK_INTERVAL_MS,
     run: expiry(scope, decideRemoveExpiredAccessTokens),
   });
   tasks.push({
     name: "expire-stored-responses",
+    isExpiry: true,
     intervalMs: EXPIRE_RESPONSES_INTERVAL_MS,
     run: expiry(
       scope,

@@ -16,6 +16,8 @@ export interface PeriodicTask {
   readonly name: TaskName;
   /** Infinity for a task that runs only after `runBy`. */
   readonly intervalMs: number;
+  /** True for a task that removes what has expired. `expireSoon` makes it due. */
+  readonly isExpiry?: boolean;
   /**
    * Returns the records to write, or null. A step respects the work budget of the event; `again` makes the next step follow
    * as soon as possible. With `retryMs` the task cannot run yet, and runs again at that time.
@@ -25,8 +27,9 @@ export interface PeriodicTask {
 
 interface Scheduled {
   readonly task: PeriodicTask;
-  /** Null while the task waits for its turn. */
-  dueMs: number | null;
+  /** True while the task waits for its turn. Its run then sets the next `dueMs`. */
+  isQueued: boolean;
+  dueMs: number;
 }
 
 type Run = (nowMs: number) => void;
@@ -36,33 +39,39 @@ export class PeriodicTasks {
 
   /** Schedules each task one interval from now. */
   constructor(tasks: readonly PeriodicTask[], nowMs: number) {
-    this.#scheduled = tasks.map((task) => ({ task, dueMs: nowMs + task.intervalMs }));
+    this.#scheduled = tasks.map((task) => ({
+      task,
+      isQueued: false,
+      dueMs: nowMs + task.intervalMs,
+    }));
   }
 
   nextDeadlineMs(): number {
-    return Math.min(...this.#scheduled.map(({ dueMs }) => dueMs ?? Number.POSITIVE_INFINITY));
+    return Math.min(
+      ...this.#scheduled.map(({ isQueued, dueMs }) =>
+        isQueued ? Number.POSITIVE_INFINITY : dueMs,
+      ),
+    );
   }
 
   /** Makes the tasks that remove what has expired due now. */
   expireSoon(nowMs: number): void {
     for (const scheduled of this.#scheduled) {
-      const isExpiry = scheduled.task.name.startsWith("expire-");
-      if (isExpiry && scheduled.dueMs !== null) scheduled.dueMs = nowMs;
+      if (scheduled.task.isExpiry) scheduled.dueMs = nowMs;
     }
   }
 
   /** Makes a task due at `dueMs` at the latest, if it is configured. */
   runBy(name: TaskName, dueMs: number): void {
     const scheduled = this.#scheduled.find(({ task }) => task.name === name);
-    if (scheduled !== undefined && scheduled.dueMs !== null)
-      scheduled.dueMs = Math.min(scheduled.dueMs, dueMs);
+    if (scheduled !== undefined) scheduled.dueMs = Math.min(scheduled.dueMs, dueMs);
   }
 
   /** Passes each task that is due to `queue`. One step of a task runs at a time, so that other tasks run in between. */
   queueDue(nowMs: number, queue: (run: Run) => void, append: (step: TaskStep) => void): void {
     for (const scheduled of this.#scheduled) {
-      if (scheduled.dueMs === null || nowMs < scheduled.dueMs) continue;
-      scheduled.dueMs = null;
+      if (scheduled.isQueued || nowMs < scheduled.dueMs) continue;
+      scheduled.isQueued = true;
       queue((startedMs) => this.#run(scheduled, startedMs, append));
     }
   }
@@ -70,6 +79,7 @@ export class PeriodicTasks {
   #run(scheduled: Scheduled, nowMs: number, append: (step: TaskStep) => void): void {
     const { task } = scheduled;
     const step = task.run(nowMs);
+    scheduled.isQueued = false;
     if (step !== null && "retryMs" in step) {
       scheduled.dueMs = step.retryMs;
       return;

@@ -18,7 +18,7 @@ import type { RequestIdentity } from "../api/request-identity.ts";
 import { causeOf, type HandlerParts } from "../kafka/handlers/handler.ts";
 import type { LeaderHint } from "../quorum/not-controller.ts";
 import { notControllerReply, refusedWhenAborted } from "../quorum/not-controller.ts";
-import { type Responder, replyToGateway } from "../quorum/responder.ts";
+import { type HttpResponder, type Responder, replyToGateway } from "../quorum/responder.ts";
 import type { RequiredAction } from "../reads/read-entry.ts";
 import { permissionDenial } from "../reads/read-permissions.ts";
 import type { HttpSender, Request, Turn } from "../requests/request.ts";
@@ -180,10 +180,11 @@ export function gatewayResponder<Reply>(
   replica: RoleStatus & LeaderHint,
   reply: Send<Reply>,
   replyOf: (response: object, at: OffsetAndEpoch) => Reply | ApiFailure,
-): Responder {
+): HttpResponder {
   return {
+    transport: "http",
     // Only the handler of a `write` passes a `WrittenReply`.
-    reply: reply as Responder["reply"],
+    reply: reply as HttpResponder["reply"],
     respond(response, asOf) {
       const { offset, epoch } = asOf ?? lastCommitted(replica);
       reply(replyOf(response, { offset, epoch }));

@@ -90,8 +90,10 @@ export class KafkaConnection {
   credentials: VerifiedCredentials | null;
   /** The `ConnectionRank` that the host knows. It never falls. */
   rank: number;
-  /** What a controller has named in `identify`: null without a log. Undefined for other clients. */
-  generation: number | null | undefined;
+  /** Whether the client has sent `identify`, as only a Quorate controller does. */
+  isController = false;
+  /** What a controller has named in `identify`: null without a log. 0 for other clients. */
+  generation: number | null = 0;
   /** The requests that wait to be decoded. Later ones must not overtake them. */
   readonly undecoded: UndecodedRequest[] = [];
   isClosed = false;

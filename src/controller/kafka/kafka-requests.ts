@@ -169,6 +169,7 @@ function directResponder(
 ): Responder {
   const { name, request, frame } = answered;
   return {
+    transport: "kafka",
     respond: (body, _asOf, sendOrder) => {
       const response = listener === null ? body : responseOnListener(parts, listener, name, body);
       reply(encodeAnswer(encode, answered, response), sendOrder);
@@ -250,6 +251,7 @@ function envelopeResponder(
 ): Responder {
   const { frame, name, request } = forwarded;
   return {
+    transport: "kafka",
     awaitsBrokers: true,
     respond: (body) => {
       // The broker must find the new controller and retry, instead of passing the error to its client (KIP-590).

@@ -94,7 +94,7 @@ export class VoterConnections {
     const { api, body } = request;
     if (connection.client.listener === null || body === null) return { request };
     // Even the refusal of an observer's fetch would name the epoch.
-    const other = connection.generation === undefined ? null : this.#generationRefusal(connection);
+    const other = connection.isController ? this.#generationRefusal(connection) : null;
     if (other !== null) return { request, voterClaim: other };
     const { config } = this.#options;
     const voterId = claimedVoterId(api, body, (id) => isVoterId(config, replica, id));
@@ -117,7 +117,7 @@ export class VoterConnections {
    */
   #hidesEpoch(connection: KafkaConnection, replica: Pick<Replica, "logEnd">): boolean {
     const generation = this.#options.calls.generation();
-    const isController = connection.generation !== undefined;
+    const { isController } = connection;
     return generation > 0 && !isController && !hasHadLeader(generation, replica.logEnd);
   }
 
@@ -146,7 +146,10 @@ export class VoterConnections {
     nowMs: number,
   ): Uint8Array | RelayedCallEffect {
     const { calls } = this.#options;
-    if (kind === "identify") connection.generation = decodeGeneration(payload);
+    if (kind === "identify") {
+      connection.generation = decodeGeneration(payload);
+      connection.isController = true;
+    }
     const refusal = this.#admit(connection, senderId, nowMs);
     const reason = refusal && (refusal.message ?? "");
     if (kind === "identify") {
@@ -181,7 +184,7 @@ export class VoterConnections {
   }
 
   /** An Apache controller names no generation. After an import, it can only be a former voter. */
-  #generationRefusal({ generation = 0 }: KafkaConnection): Refusal | null {
+  #generationRefusal({ generation }: KafkaConnection): Refusal | null {
     const isSame = generation === null || generation === this.#options.calls.generation();
     return isSame ? null : OTHER_GENERATION;
   }
@@ -196,10 +199,14 @@ export class VoterConnections {
       calls.onFormerVoter(voterId, nowMs);
     if (refusal === null) onAdmitted(connection);
     else {
-      const peer = { host: client.host, principal: clipped(client.principal), voterId };
       events.addRefusal(
         "voter-refused",
-        { ...peer, reason: clipped(refusal.message ?? "") },
+        {
+          host: client.host,
+          principal: clipped(client.principal),
+          voterId,
+          reason: clipped(refusal.message ?? ""),
+        },
         nowMs,
       );
     }

@@ -26,8 +26,10 @@ interface Transaction {
 export class SpanningTransactions {
   readonly #log: StoredLog;
   readonly #budget: WorkBudget;
-  /** The transaction that continues after the applied batches. Undefined after a start, which may have interrupted one. */
-  #open: Transaction | null | undefined;
+  /** The transaction that continues after the applied batches. */
+  #open: Transaction | null = null;
+  /** False after a start, which may have interrupted a transaction. */
+  #isOpenKnown = false;
   /** The same after the batch that is being applied. */
   #next: Transaction | null = null;
   /** Where the search for the end of a transaction continues; null without a search. */
@@ -50,7 +52,10 @@ export class SpanningTransactions {
 
   /** The records of the next batch without markers and aborted records. Pauses while `isWaiting`. */
   *resolving(batch: Batch, records: readonly MetadataRecord[]): Steps<MetadataRecord[]> {
-    if (this.#open === undefined) this.#open = yield* this.#interrupted(batch.baseOffset);
+    if (!this.#isOpenKnown) {
+      this.#open = yield* this.#interrupted(batch.baseOffset);
+      this.#isOpenKnown = true;
+    }
     const kept = records.map((record) => (isMarker(record.type) ? SKIPPED : record));
     let open = this.#open;
     /** The index at which the last transaction of this batch begins; null if it has ended. */
@@ -73,6 +78,7 @@ export class SpanningTransactions {
   /** To be called when the records of `resolving` are applied. */
   onApplied(): void {
     this.#open = this.#next;
+    this.#isOpenKnown = true;
   }
 
   /** To be called when the batch of `resolving` is truncated. It was not committed, so no transaction was open before it. */
@@ -83,6 +89,7 @@ export class SpanningTransactions {
   /** To be called when the state is replaced by a snapshot, which never ends inside a transaction. */
   onSnapshot(): void {
     this.#open = null;
+    this.#isOpenKnown = true;
     this.#searchOffset = null;
   }
 

@@ -23,8 +23,10 @@ export class ApachePeers {
   #registeredIds: readonly number[] = [];
   /** Identifies the state from which `#registeredIds` were read. */
   #readAt = { changeOffset: Number.NaN, truncations: 0 };
-  /** The voters of the last update; null if the software of a controller has changed since. */
-  #voters: readonly Voter[] | null = null;
+  /** The voters of the last update. */
+  #voters: readonly Voter[] = [];
+  /** Whether the software of a controller may have changed since the last update. */
+  #isSoftwareChanged = true;
   /** The Apache voters. The quorum is mixed while there is one. */
   voterIds: readonly number[] = [];
   /** The other voters, this controller among them. */
@@ -61,7 +63,7 @@ export class ApachePeers {
   }
 
   onConnected(id: number, software: PeerSoftware): void {
-    if (this.#connected.get(id) !== software) this.#voters = null;
+    if (this.#connected.get(id) !== software) this.#isSoftwareChanged = true;
     this.#connected.set(id, software);
   }
 
@@ -72,9 +74,10 @@ export class ApachePeers {
     // An imported log has the registrations of the former voters.
     const canBeMixed = membership.listeners.length > 0 && !document.restore?.excludesFormerVoters;
     if (canBeMixed) this.#readRegistrations(metadata);
-    if (voters !== this.#voters) {
+    if (voters !== this.#voters || this.#isSoftwareChanged) {
       const isApache = ({ id }: Voter): boolean => id !== ownId && this.has(id);
       this.#voters = voters;
+      this.#isSoftwareChanged = false;
       this.voterIds = voters.filter(isApache).map(({ id }) => id);
       this.quorateVoters = this.isMixed ? voters.filter((voter) => !isApache(voter)) : voters;
     }
@@ -92,6 +95,6 @@ export class ApachePeers {
     this.#readAt = readAt;
     const registered = metadata.view().controllers().filter(isOfApache);
     this.#registeredIds = registered.map(({ controllerId }) => controllerId);
-    this.#voters = null;
+    this.#isSoftwareChanged = true;
   }
 }

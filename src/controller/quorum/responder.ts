@@ -1,6 +1,6 @@
 /** Sends the response to one request: on a Kafka connection, to a peer, inside an Envelope or to the gateway. */
 
-import { present } from "../../base/assert.ts";
+import { assert } from "../../base/assert.ts";
 import type { SendOrder } from "../../raft/raft-outbox.ts";
 import type { ApiFailure, WrittenReply } from "../api/api.ts";
 import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
@@ -11,7 +11,8 @@ interface AsOf extends OffsetAndEpoch {
   readonly isChanged?: boolean;
 }
 
-export interface Responder {
+/** What the responders of both transports have in common. */
+export interface ResponseSender {
   /** Whether the response to a change waits for the brokers to fetch it (see `propagation.ts`). */
   readonly awaitsBrokers?: boolean;
   /**
@@ -25,11 +26,24 @@ export interface Responder {
    * changed nothing and never will.
    */
   refuse(error: number, message: string, nothingWritten?: boolean): void;
-  /** Only for changes of the gateway: sends a reply that Kafka's protocol does not have, instead of a response. */
-  readonly reply?: ((reply: ApiFailure | WrittenReply) => void) | undefined;
 }
+
+/** Responds on a Kafka connection, to a peer or inside an Envelope. */
+interface KafkaResponder extends ResponseSender {
+  readonly transport: "kafka";
+}
+
+/** Responds to a change that has come from the gateway. */
+export interface HttpResponder extends ResponseSender {
+  readonly transport: "http";
+  /** Sends a reply that Kafka's protocol does not have, instead of a response. */
+  reply(reply: ApiFailure | WrittenReply): void;
+}
+
+export type Responder = KafkaResponder | HttpResponder;
 
 /** Calls `reply`. Asserts that the request has come from the gateway. */
 export function replyToGateway(responder: Responder, reply: ApiFailure | WrittenReply): void {
-  present(responder.reply, "Cannot reply: the request has not come from the gateway")(reply);
+  assert(responder.transport === "http", "Cannot reply: the request has not come from the gateway");
+  responder.reply(reply);
 }

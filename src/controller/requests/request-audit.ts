@@ -8,7 +8,7 @@ import { lastCommitted, type OffsetAndEpoch } from "../api/offset-and-epoch.ts";
 import { firstErrorCode } from "../api/response-errors.ts";
 import type { Caller } from "../authorization/caller.ts";
 import { clientHost } from "../authorization/client-host.ts";
-import type { Responder } from "../quorum/responder.ts";
+import type { Responder, ResponseSender } from "../quorum/responder.ts";
 import type { AuditedRequest, AuditLog } from "../reporting/audit-log.ts";
 import type { Request } from "./request.ts";
 
@@ -60,8 +60,7 @@ function withAudit(
     const audited = withCreatedToken(request, response);
     audit.add({ request: audited, outcome, at: at ?? lastCommitted(replica) });
   }
-  const { reply } = responder;
-  return {
+  const sender: ResponseSender = {
     awaitsBrokers: responder.awaitsBrokers === true,
     respond(response, asOf) {
       add(asOf?.isChanged === true ? "changed" : unchangedOutcome(response), asOf, response);
@@ -73,12 +72,15 @@ function withAudit(
       audit.add({ request, outcome, mayHaveChanged, at: lastCommitted(replica) });
       responder.refuse(error, message, nothingWritten);
     },
-    reply:
-      reply &&
-      ((sent) => {
-        add(outcomeOf(sent), "offset" in sent ? sent : null, "body" in sent ? sent.body : null);
-        reply(sent);
-      }),
+  };
+  if (responder.transport === "kafka") return { ...sender, transport: "kafka" };
+  return {
+    ...sender,
+    transport: "http",
+    reply(sent) {
+      add(outcomeOf(sent), "offset" in sent ? sent : null, "body" in sent ? sent.body : null);
+      responder.reply(sent);
+    },
   };
 }
 

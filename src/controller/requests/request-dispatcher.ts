@@ -245,9 +245,9 @@ export class RequestDispatcher {
 
   #refuseForMemory(responder: Responder): void {
     this.#parts.metrics.exceededLimits["request-bytes"] += 1;
-    if (responder.reply === undefined)
-      responder.refuse(ErrorCode.THROTTLING_QUOTA_EXCEEDED, NO_MEMORY, true);
-    else responder.reply({ kind: "throttled", retryAfterMs: RETRY_AFTER_MS });
+    if (responder.transport === "http")
+      responder.reply({ kind: "throttled", retryAfterMs: RETRY_AFTER_MS });
+    else responder.refuse(ErrorCode.THROTTLING_QUOTA_EXCEEDED, NO_MEMORY, true);
   }
 
   #release(queued: Queued): void {

@@ -32,13 +32,16 @@ export class Cleaner {
   #checkMs = Number.POSITIVE_INFINITY;
   /** When the oldest snapshot expires. An idle controller needs no check before that. */
   #expiryMs = Number.POSITIVE_INFINITY;
-  /** The latest snapshot when the check was scheduled; undefined if the check has to be repeated. */
-  #scheduledSnapshot: Snapshot | null | undefined;
+  /** The latest snapshot when the check was scheduled. */
+  #scheduledSnapshot: Snapshot | null = null;
+  /** Whether a check is needed even if neither that snapshot nor the committed end changes. */
+  #needsCheck = true;
   /** The committed end offset when the check was scheduled. Newer states stay readable for clients that page through them. */
   #scheduledEndOffset = 0;
   #isQueued = false;
   /** No batches are stored before this offset. */
   #deletedEndOffset = 0;
+  /** The row at which the pruning of the history continues; null while none is in progress. */
   #pruneFrom: RowKey | null;
   readonly #historySize: HistorySize;
 
@@ -78,8 +81,9 @@ export class Cleaner {
     if (this.#isQueued || this.#checkMs !== Number.POSITIVE_INFINITY) return;
     const { config, metadata, log, state, snapshots } = this.#parts;
     const endOffset = metadata.committedEndOffset;
-    if (endOffset === this.#scheduledEndOffset && snapshots.latest === this.#scheduledSnapshot)
-      return;
+    const isChanged =
+      endOffset !== this.#scheduledEndOffset || snapshots.latest !== this.#scheduledSnapshot;
+    if (!isChanged && !this.#needsCheck) return;
     const snapshotEndOffset = snapshots.latest?.endOffset ?? 0;
     const historyStart = this.#historyStart(endOffset);
     if (endOffset < 0 || (snapshotEndOffset <= log.startOffset && historyStart < 0)) return;
@@ -87,6 +91,7 @@ export class Cleaner {
     state.requestWrite?.(Math.max(snapshotEndOffset, historyStart + 1));
     this.#scheduledEndOffset = endOffset;
     this.#scheduledSnapshot = snapshots.latest;
+    this.#needsCheck = false;
     this.#checkMs = nowMs + config.cleaningIntervalMs;
   }
 
@@ -103,7 +108,7 @@ export class Cleaner {
     // Reads run one at a time, so none is interrupted while this one takes their records away.
     this.#parts.scheduler.schedule({
       lane: "read",
-      run: (startedMs) => void this.#check(startedMs),
+      run: (startedMs) => this.#check(startedMs),
     });
   }
 
@@ -119,7 +124,7 @@ export class Cleaner {
     budget.spend(DELETION_COST + (WorkCost.LOG_KILOBYTE * bytes) / 1024);
   }
 
-  #check(nowMs: number): void {
+  #check(nowMs: number): undefined {
     this.#isQueued = false;
     const { metadata, state } = this.#parts;
     if (metadata.committedEndOffset < 0) return;
@@ -129,7 +134,7 @@ export class Cleaner {
       this.#historyStart(this.#scheduledEndOffset),
       storedEndOffset,
     );
-    if (!isLogDone || !isHistoryDone) this.#scheduledSnapshot = undefined;
+    if (!isLogDone || !isHistoryDone) this.#needsCheck = true;
   }
 
   /** Moves the start of the log from snapshot to snapshot. False if something has expired but is still needed. */

@@ -26,8 +26,8 @@ export class DigestJob {
   /** The offset at which the computation reads the state. */
   #readOffset = 0;
   #stepCount = 0;
-  /** Undefined until the job has ended; null if the state at its offset is no longer readable. */
-  #digest: string | null | undefined;
+  #hasEnded = false;
+  #digest: string | null = null;
 
   constructor(parts: VerificationParts, request: DigestRequest, check: SnapshotCheck | null) {
     this.#parts = parts;
@@ -35,18 +35,19 @@ export class DigestJob {
     this.#check = check;
   }
 
+  /** Null until the job has ended, and if the state at its offset was no longer readable. */
   get digest(): string | null {
-    return this.#digest ?? null;
+    return this.#digest;
   }
 
   get hasWork(): boolean {
     const endOffset = Math.max(this.request.endOffset, this.#check?.snapshot.endOffset ?? 0);
-    return this.#digest === undefined && this.#parts.metadata.committedEndOffset >= endOffset;
+    return !this.#hasEnded && this.#parts.metadata.committedEndOffset >= endOffset;
   }
 
   /** The lowest offset at which the job reads the state; Infinity once it has ended. */
   get pinnedOffset(): number {
-    if (this.#digest !== undefined) return Number.POSITIVE_INFINITY;
+    if (this.#hasEnded) return Number.POSITIVE_INFINITY;
     const { endOffset } = this.request;
     return Math.min(endOffset, this.#check?.snapshot.endOffset ?? endOffset) - 1;
   }
@@ -54,7 +55,7 @@ export class DigestJob {
   get progress(): Omit<VoterProgress, "repair"> {
     const { digest } = this;
     if (digest !== null) return { state: "computed", detail: null, digest };
-    if (this.#digest === null) {
+    if (this.#hasEnded) {
       return {
         state: "unavailable",
         detail: "Its history no longer has the compared offset.",
@@ -76,12 +77,17 @@ export class DigestJob {
     this.#stepCount += 1;
     try {
       const { done, value } = this.#computation.steps.next();
-      if (done === true) this.#digest = value;
+      if (done === true) this.#end(value);
     } catch (error) {
       if (!(error instanceof AssertionError || error instanceof MalformedError)) throw error;
       // An abort would repeat after each start. A digest that no other voter has leads to a repair instead.
-      this.#digest = `unreadable-${this.#parts.controllerId}`;
+      this.#end(`unreadable-${this.#parts.controllerId}`);
     }
+  }
+
+  #end(digest: string | null): void {
+    this.#hasEnded = true;
+    this.#digest = digest;
   }
 
   *#computing(): Steps<string | null> {

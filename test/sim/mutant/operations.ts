@@ -22,7 +22,7 @@ export const OPERATION_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/controller/active/operation-executor.ts",
-        find: "this.#isInProgress && log.changes !== this.#seenChanges",
+        find: "phase.isInProgress && mayAdvance",
         replace: "false",
       },
     ],

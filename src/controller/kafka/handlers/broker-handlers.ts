@@ -39,7 +39,7 @@ export const BROKER_HANDLERS = {
     const { sessions, metadata } = scope;
     sessions.stalls.onHeartbeat(broker, metadataOffset, metadata.committedEndOffset, nowMs);
     // A broker on HTTP has no connection whose end would show that its process is gone.
-    if (decision.response.shouldShutDown && responder.reply !== undefined) sessions.onGone(broker);
+    if (decision.response.shouldShutDown && responder.transport === "http") sessions.onGone(broker);
     return decision;
   }),
   unregisterBroker: mutation((_view, request, _context, scope) =>

@@ -34,17 +34,16 @@ const MAX_LISTENERS = 16;
 const MAX_NAME_LENGTH = 255;
 
 export const VOTER_HANDLERS = {
-  addRaftVoter: (parts, request, context) => void handleChange(parts, "add", request, context),
-  removeRaftVoter: (parts, request, context) =>
-    void handleChange(parts, "remove", request, context),
-  updateRaftVoter: (parts, request, context) => void handleUpdate(parts, request, context),
+  addRaftVoter: (parts, request, context) => handleChange(parts, "add", request, context),
+  removeRaftVoter: (parts, request, context) => handleChange(parts, "remove", request, context),
+  updateRaftVoter: handleUpdate,
 } satisfies Handlers;
 
 function handleUpdate(
   parts: HandlerParts,
   request: RequestOf<"updateRaftVoter">,
   context: RequestContext,
-): void {
+): undefined {
   const { replica } = parts;
   const finish = (errorCode: number): void => {
     const { leaderId, epoch: leaderEpoch } = replica;
@@ -58,6 +57,7 @@ function handleUpdate(
     context.responder.respond({ errorCode: retried[errorCode] ?? errorCode, currentLeader }, null);
   };
   const responder: Responder = {
+    transport: "kafka",
     respond: (body) => finish((body as { errorCode?: number }).errorCode ?? ErrorCode.NONE),
     refuse: finish,
   };
@@ -76,7 +76,7 @@ function handleChange(
   kind: VoterChange["kind"],
   request: ChangeRequest,
   context: RequestContext,
-): void {
+): undefined {
   const { leadership, replica, scheduler } = parts;
   const { caller, responder } = context;
   const { active } = leadership;
@@ -136,7 +136,7 @@ const FIXED_VOTERS = new Refusal(
 );
 
 function isFromGateway({ responder }: RequestContext): boolean {
-  return responder.reply !== undefined;
+  return responder.transport === "http";
 }
 
 const OVERTAKEN = new Refusal(
