@@ -69,13 +69,16 @@ export function aclsOf(
     name: string,
   ): void => {
     const isPrefix = type === "TOPIC" && name !== WILDCARD;
-    const pattern = {
-      resource_type: type,
-      resource_name: name,
-      pattern_type: isPrefix ? "PREFIXED" : "LITERAL",
-    } as const;
     for (const operation of operations)
-      acls.push({ ...pattern, principal, host: WILDCARD, operation, permission: "ALLOW" });
+      acls.push({
+        resource_type: type,
+        resource_name: name,
+        pattern_type: isPrefix ? "PREFIXED" : "LITERAL",
+        principal,
+        host: WILDCARD,
+        operation,
+        permission: "ALLOW",
+      });
   };
   if (readOnly) {
     allow(["READ", ...DESCRIBE], "CLUSTER", CLUSTER_NAME);

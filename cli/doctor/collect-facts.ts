@@ -56,7 +56,13 @@ export async function collectFacts(gateway: Gateway, sources: Sources): Promise<
   ]);
   const { backupPath, maxBackupAgeMs } = sources;
   return {
-    ...{ url, clusterId, quorum, diagnostics, sentMs, receivedMs, maxBackupAgeMs },
+    url,
+    clusterId,
+    quorum,
+    diagnostics,
+    sentMs,
+    receivedMs,
+    maxBackupAgeMs,
     partitions:
       quorum.stall === null
         ? await readPartitions(client).catch(missingOf)

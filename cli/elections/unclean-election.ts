@@ -150,8 +150,14 @@ function resultOf(
   const none = { leader_id: null, evidence: null };
   if (typeof choice !== "number") {
     const { topic_name, partition_id } = partition;
-    const refusal = { error: "NOT_CHOSEN", error_code: null, message: choice.reason };
-    return { topic_name, partition_id, ...refusal, ...none };
+    return {
+      topic_name,
+      partition_id,
+      error: "NOT_CHOSEN",
+      error_code: null,
+      message: choice.reason,
+      ...none,
+    };
   }
   const response = responses.get(partitionName(partition));
   if (response === undefined) throw new Error(`The response lacks ${partitionName(partition)}.`);

@@ -199,8 +199,12 @@ async function alterTopic(
   }: Omit<CreateOptions, "config"> & PlanOptions,
 ): Promise<Output> {
   if (replicationFactor !== undefined) {
-    const target = { topic_name: name, replication_factor: replicationFactor };
-    return runPlan(client, { goal: "replication-factor", ...target }, options);
+    const goal = {
+      goal: "replication-factor",
+      topic_name: name,
+      replication_factor: replicationFactor,
+    } as const;
+    return runPlan(client, goal, options);
   }
   if (partitions === undefined)
     throw usageError("--partitions or --replication-factor is required.");

@@ -40,9 +40,14 @@ export async function runPlan(
     data.push(...value.data);
   }
   const summary = present(plan, "a list has at least one page");
-  const proposal = { request: goal, moves: data, hiddenCount: summary.move_count - data.length };
+  const proposal = {
+    request: goal,
+    moves: data,
+    hiddenCount: summary.move_count - data.length,
+    ...limitsOfPlan(summary),
+  };
   const shown = { value: summary, lines: planLines(summary), blockedCount: summary.blocked_count };
-  return runProposal(client, { ...proposal, ...limitsOfPlan(summary) }, shown, options);
+  return runProposal(client, proposal, shown, options);
 }
 
 /** The controller's plan tells which brokers and partitions a rebalance may change. Its moves are not used. */
@@ -67,14 +72,11 @@ export async function runPlanBySize(client: QuorateClient, options: PlanOptions)
       ExitStatus.REFUSED,
     );
   showProgress("Planning");
-  const scope = {
+  const brokerIds = receiverIds.filter((id) => sizes.logDirs.has(id));
+  const { moves, fullIds } = await planBySize(client, sizes, {
     topics: options.topics,
     excludeTopics: options.excludeTopics,
     toBrokerIds: options.to,
-  };
-  const brokerIds = receiverIds.filter((id) => sizes.logDirs.has(id));
-  const { moves, fullIds } = await planBySize(client, sizes, {
-    ...scope,
     ...limitsOf(options),
     brokerIds,
   });

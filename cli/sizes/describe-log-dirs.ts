@@ -69,7 +69,8 @@ export async function describeLogDirs(
         // The response does not name its broker.
         if (owners.get(addressText(listener))?.length !== 1)
           throw new Error("other brokers have the same address");
-        return void logDirs.set(broker_id, await askListener(listener, cluster_id, security));
+        logDirs.set(broker_id, await askListener(listener, cluster_id, security));
+        return;
       } catch (error) {
         reasons.push(`${addressText(listener)}: ${(error as Error).message}`);
       }
@@ -131,7 +132,9 @@ async function requestLogDirs(socket: Socket, version: number): Promise<LogDir[]
           isFuture: isFutureKey,
         })),
       );
-      const volume = { totalBytes: Number(totalBytes), usableBytes: Number(usableBytes) };
-      return logDirOf({ partitions, ...volume }, isCordoned);
+      return logDirOf(
+        { partitions, totalBytes: Number(totalBytes), usableBytes: Number(usableBytes) },
+        isCordoned,
+      );
     });
 }

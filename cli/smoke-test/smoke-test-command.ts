@@ -103,7 +103,9 @@ async function runSmokeTest({ url, size }: Omit<TrialOptions, "token">): Promise
   const stopped = interruption();
   const steps: PassedStep[] = [];
   const failures: CommandError[] = [];
-  const onFailure = (error: CommandError): void => void failures.push(error);
+  const onFailure = (error: CommandError): void => {
+    failures.push(error);
+  };
   report(`Testing ${url} with the cluster ${trial.name}. This takes about a minute.`);
   try {
     // An interruption waits for the creation, which could otherwise follow the removal.

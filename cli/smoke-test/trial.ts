@@ -69,12 +69,12 @@ export class Trial {
     // Without a registry, as under `quorate start`, the creation would concern the only cluster.
     await this.#owner.registry.list({ pageSize: 1 }).first();
     const { name } = this;
-    const settings = { size: this.#options.size, properties: PROPERTIES };
     this.mayExist = true;
     const { value } = await this.#owner.cluster.create({
       name,
       expires_in_seconds: LIFETIME_SECONDS,
-      ...settings,
+      size: this.#options.size,
+      properties: PROPERTIES,
     });
     this.#client = this.#clientOf(value.access_token);
   }
@@ -114,9 +114,10 @@ export class Trial {
         this.#brokerProblem = `The bridge reports: ${line}`;
       },
     });
-    const identity = { brokerId: BRIDGED_BROKER_ID, rack: "a", clusterId: quorum.cluster_id };
     const broker = new DemoBroker({
-      ...identity,
+      brokerId: BRIDGED_BROKER_ID,
+      rack: "a",
+      clusterId: quorum.cluster_id,
       controllerPorts,
       isSilent: () => false,
       timeoutMs: BROKER_TIMEOUT_MS,

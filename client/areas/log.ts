@@ -89,6 +89,7 @@ export class LogArea extends LogEndpoints {
   ): Promise<ApiResponse<LogPage<T>>> {
     const { query, ...rest } = positionOf(options);
     const input = {
+      ...rest,
       query: {
         ...query,
         before: options.before,
@@ -96,11 +97,7 @@ export class LogArea extends LogEndpoints {
         ...filterOf(options),
       },
     };
-    const page: Promise<unknown> = this.calls.call(
-      "readLog",
-      { ...rest, ...input },
-      callOf(options),
-    );
+    const page: Promise<unknown> = this.calls.call("readLog", input, callOf(options));
     // The gateway applies the filter.
     return page as Promise<ApiResponse<LogPage<T>>>;
   }

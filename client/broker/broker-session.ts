@@ -331,6 +331,9 @@ const membersOf = (ids: readonly number[]) => ids.map((id) => ({ broker_id: id }
 
 function firstOf<T>(items: Iterable<T>): T[] {
   const first: T[] = [];
-  for (const item of items) if (first.push(item) === MAX_PARTITIONS_PER_REQUEST) break;
+  for (const item of items) {
+    first.push(item);
+    if (first.length === MAX_PARTITIONS_PER_REQUEST) break;
+  }
   return first;
 }

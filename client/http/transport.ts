@@ -106,8 +106,11 @@ export class Transport {
 
   /** Makes a call whose body is a stream. Only `timeoutMs` limits the attempts. The caller must end the timer. */
   async open(endpoint: Endpoint, input: RequestParts, options: CallOptions): Promise<OpenResponse> {
-    const stream = { maxTries: Number.POSITIVE_INFINITY, mustConfirm: true };
-    const request = { ...this.#request(endpoint, input), ...stream };
+    const request = {
+      ...this.#request(endpoint, input),
+      maxTries: Number.POSITIVE_INFINITY,
+      mustConfirm: true,
+    };
     return this.#withRetries(request, options, async (opened) => opened);
   }
 

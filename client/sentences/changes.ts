@@ -33,7 +33,8 @@ export function itemOf({ before, after }: MetadataChange): MetadataItem {
 
 export function describeChange(change: MetadataChange): DescribedChange {
   const item = itemOf(change);
-  const [before, after] = [change.before, change.after].map((side) => side && viewOf(side));
+  const before = change.before && viewOf(change.before);
+  const after = change.after && viewOf(change.after);
   const major = differing(before?.[1], after?.[1]);
   const fields = major.length > 0 ? major : differing(before?.[2], after?.[2]);
   return { sign: SIGNS[change.change], type: item.type, name: viewOf(item)[0], fields };

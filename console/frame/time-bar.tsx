@@ -249,5 +249,6 @@ function Slider({ start, samples }: Scale) {
 function stepWithArrows(event: KeyboardEvent): void {
   if (!event.key.startsWith("Arrow") || event.altKey) return;
   event.preventDefault();
-  void (event.key === "ArrowLeft" || event.key === "ArrowDown" ? stepBack() : stepForward());
+  if (event.key === "ArrowLeft" || event.key === "ArrowDown") void stepBack();
+  else void stepForward();
 }

@@ -47,7 +47,9 @@ async function compare(
   { atOffset: at, signal }: Read,
   show: (value: Comparison) => void,
 ): Promise<Comparison> {
-  const [start, end = String(at ?? "now"), type] = [param("from"), param("to"), param("type")];
+  const start = param("from");
+  const end = param("to") ?? String(at ?? "now");
+  const type = param("type");
   const last = findMoment(end).then(readable);
   const hourBefore = async (): Promise<KafkaLogBatch> => {
     const endMs = end === "now" ? Date.now() : (await last).timestamp_ms;

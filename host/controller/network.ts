@@ -1,6 +1,7 @@
 // The network sockets of `quorate controller`: a front for each controller listener, the dialer, and the checker of the brokers' listeners.
 
 import type { Listener } from "../../src/controller/properties/listeners.ts";
+import { usesTls } from "../../src/controller/properties/listeners.ts";
 import { startDialer } from "../network/dialer/dialer.ts";
 import { startKafkaFront } from "../network/front/kafka-front.ts";
 import { bindHost, canonicalHostName } from "../network/host-names.ts";
@@ -20,13 +21,18 @@ export async function openCertificates(
 ): Promise<Certificates> {
   const byListener = new Map<string, ListenerTls>();
   for (const { name: listener, securityProtocol: protocol } of node.listeners) {
-    if (protocol !== "SSL" && protocol !== "SASL_SSL") continue;
+    if (!usesTls(protocol)) continue;
     byListener.set(listener, await ListenerTls.open({ listener, protocol, properties, writeLine }));
   }
   if (node.httpListener.protocol === "https") {
     // Only a check. The thread of the HTTP front reads the stores again, and reports the warnings.
-    const options = { listener: "HTTPS", protocol: "HTTPS", properties } as const;
-    (await ListenerTls.open({ ...options, writeLine: () => undefined })).close();
+    const tls = await ListenerTls.open({
+      listener: "HTTPS",
+      protocol: "HTTPS",
+      properties,
+      writeLine: () => undefined,
+    });
+    tls.close();
   }
   return byListener;
 }

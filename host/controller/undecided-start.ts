@@ -146,8 +146,13 @@ function identifyAt(
   return withConnection({ dialerPath, timeoutMs: TIMEOUT_MS }, address, async (socket, apis) => {
     if (!apis.some(({ apiKey }) => apiKey === CONTROLLER_CALL.apiKey))
       throw new Error("it is a node of Apache Kafka. See docs/operating/migration.md");
-    const call = { correlationId: 0, senderId, payload: encodeGeneration(null) };
-    socket.write(withLengthPrefix(encodeControllerCall({ ...call, kind: "identify" })));
+    const call = encodeControllerCall({
+      kind: "identify",
+      correlationId: 0,
+      senderId,
+      payload: encodeGeneration(null),
+    });
+    socket.write(withLengthPrefix(call));
     const response = decodeCallResponse(await readResponse(socket));
     if (response instanceof Error) throw response;
     return JSON.parse(new TextDecoder().decode(response));

@@ -44,8 +44,13 @@ export async function checkLevel(
  */
 async function finalizedLevel(kafkaPort: number): Promise<number> {
   const client = { clientSoftwareName: "quorate", clientSoftwareVersion: "1" };
-  const request = { api: "apiVersions", version: VERSION, correlationId: 1 } as const;
-  const frame = encodeRequest({ ...request, clientId: "quorate", body: client });
+  const frame = encodeRequest({
+    api: "apiVersions",
+    version: VERSION,
+    correlationId: 1,
+    clientId: "quorate",
+    body: client,
+  });
   // A controller that has just started learns from the leader which features are committed.
   const endMs = performance.now() + ELECTION_TIMEOUT_MS;
   for (; performance.now() < endMs; await wait(RETRY_MS)) {

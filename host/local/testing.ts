@@ -52,14 +52,21 @@ export async function startQuorum(options: TestQuorumOptions = {}): Promise<Test
   requireCount("brokers", brokers, 0, MAX_BROKERS);
   requireSupportedPlatform();
   const folder = temporaryFolder();
-  const ports = { httpPort: 0, kafkaPort: 0, processes: false };
-  const cluster = { controllerIds: idsFrom(1, controllers), properties, release };
-  const quorum = await start({ data: folder.path, ...ports, ...cluster }, ignore, (line) =>
-    onLog(line),
-  ).catch((error: unknown) => {
-    folder.remove();
-    throw error;
-  });
+  const startOptions = {
+    data: folder.path,
+    httpPort: 0,
+    kafkaPort: 0,
+    processes: false,
+    controllerIds: idsFrom(1, controllers),
+    properties,
+    release,
+  };
+  const quorum = await start(startOptions, ignore, (line) => onLog(line)).catch(
+    (error: unknown) => {
+      folder.remove();
+      throw error;
+    },
+  );
   const { baseUrl: url, clusterId, endpoints } = quorum;
   const token = quorum.accessToken ?? undefined;
   const client = new QuorateClient({ url, clusterId, token });
@@ -73,7 +80,10 @@ export async function startQuorum(options: TestQuorumOptions = {}): Promise<Test
     );
   };
   let stopped: Promise<void> | undefined;
-  const stop = () => (stopped ??= simulated.close().then(quorum.close).then(folder.remove));
+  const stop = () => {
+    stopped ??= simulated.close().then(quorum.close).then(folder.remove);
+    return stopped;
+  };
   try {
     const racks = new Map(brokerIds.map((id) => [id, null]));
     await simulated.start(racks, (id) => silentIds.has(id), false);
@@ -88,8 +98,12 @@ export async function startQuorum(options: TestQuorumOptions = {}): Promise<Test
     token,
     bootstrapServers: endpoints.map(({ host, port }) => `${host}:${port}`).join(),
     brokerIds,
-    silence: (id) => void silentIds.add(checked(id)),
-    revive: (id) => void silentIds.delete(checked(id)),
+    silence: (id) => {
+      silentIds.add(checked(id));
+    },
+    revive: (id) => {
+      silentIds.delete(checked(id));
+    },
     stop,
   };
 }

@@ -101,7 +101,8 @@ export async function startController(
   const http = new HttpService({ ...common, listener, certificates, writeLine });
   const bound = await openNetwork(file, certificates, { ...place, writeLine });
   common.properties = await advertisedProperties(file, bound);
-  const network = { listeners: bound.map(listenerText), httpUrl: await http.listen() };
+  const listeners = bound.map(listenerText);
+  const httpUrl = await http.listen();
   const start = (write: WriteLine) => supervise(file, common, http, write);
   const running = isUndecided(metadataDirectory)
     ? await startUndecided({ ...common, others, writeLine }, start, async (isNew) => {
@@ -111,7 +112,12 @@ export async function startController(
       })
     : await start(writeLine);
   const { clusterId } = document;
-  writeEvent(writeLine, "controller-started", { controllerId: nodeId, clusterId, ...network });
+  writeEvent(writeLine, "controller-started", {
+    controllerId: nodeId,
+    clusterId,
+    listeners,
+    httpUrl,
+  });
   return followReplacements(metadataDirectory, running, () => {
     writeEvent(writeLine, "directory-replaced", { controllerId: nodeId });
     return supervise(file, { ...common, document: readDocument(file) }, http, writeLine);

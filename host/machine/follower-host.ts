@@ -122,8 +122,11 @@ function propertiesOf({ property, bootstrapController }: FollowOptions): Record<
       `Invalid --property ${fixed}: a follower has no Kafka listener, and serves HTTP without access tokens on 127.0.0.1.`,
     );
   }
-  const bootstrap = { [BOOTSTRAP_SERVERS]: bootstrapController.map(addressText).join() };
-  const properties = localProperties({ ...FOLLOWER_PROPERTIES, ...property, ...bootstrap });
+  const properties = localProperties({
+    ...FOLLOWER_PROPERTIES,
+    ...property,
+    [BOOTSTRAP_SERVERS]: bootstrapController.map(addressText).join(),
+  });
   controllerConfig(properties);
   return properties;
 }

@@ -92,8 +92,13 @@ export async function newRestore(
   const timestampMs = Date.now();
   const epoch = firstEpoch(source, replacedEpochs);
   const snapshot = snapshotFor(source, epoch);
-  const origin = { restoreId: snapshot.sha256, snapshotId: snapshot.id, epoch, timestampMs };
-  const restore = { ...origin, ...(isComplete && { isComplete }) };
+  const restore = {
+    restoreId: snapshot.sha256,
+    snapshotId: snapshot.id,
+    epoch,
+    timestampMs,
+    ...(isComplete && { isComplete }),
+  };
   const { token, first } = await firstAccessToken(newSecret(), clusterId, DEFAULT_ADMIN_PRINCIPAL);
   const document = restoredDocument({ clusterId, controllers, accessToken: first, restore });
   return { document, snapshot, epoch, accessToken: tokenText(token) };
@@ -155,14 +160,16 @@ export function writeDatabase(
 ): void {
   createPrivateFolder(dirname(path));
   const sql = new NodeSql(path);
-  const file = { restoreId: snapshot.sha256, snapshotId: snapshot.id };
   try {
     sql.transactionSync(() => {
       const stores = sqlStores(sql);
       const upload = new SnapshotUpload(stores);
       for (const part of fileParts(snapshot.path)) {
         showProgress("Writing a controller", part.position, snapshot.sizeBytes);
-        const reply = upload.append({ ...file, ...part }, Date.now());
+        const reply = upload.append(
+          { restoreId: snapshot.sha256, snapshotId: snapshot.id, ...part },
+          Date.now(),
+        );
         if (reply.kind === "refused") throw new Error(reply.message);
       }
       const problem = upload.end(document, true);

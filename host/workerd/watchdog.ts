@@ -20,5 +20,7 @@ export function afterThisProcess(action: keyof typeof SCRIPTS, target: string): 
   // Without a shell, the next start in the same folder ends the left processes.
   shell.on("error", () => undefined).unref();
   (shell.stdin as Socket | null)?.unref();
-  return () => void shell.kill("SIGKILL");
+  return () => {
+    shell.kill("SIGKILL");
+  };
 }

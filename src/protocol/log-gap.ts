@@ -12,8 +12,11 @@ export interface LogGap {
 }
 
 export function gapRecord({ sourceEndOffset, sourceEpoch, endOffset }: LogGap): MetadataRecord {
-  const offsets = { sourceEndOffset: BigInt(sourceEndOffset), endOffset: BigInt(endOffset) };
-  return { type: "logGap", version: 0, data: { ...offsets, sourceEpoch } };
+  return {
+    type: "logGap",
+    version: 0,
+    data: { sourceEndOffset: BigInt(sourceEndOffset), endOffset: BigInt(endOffset), sourceEpoch },
+  };
 }
 
 /**

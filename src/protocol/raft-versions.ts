@@ -28,8 +28,9 @@ export function inCommonVersion(
   if (version < (OLDEST_VERSION[api] ?? frame.version)) return null;
   const body = readRequestBody(api, frame);
   if (api === "vote" && isPreVote(body as RequestOf<"vote">)) return null;
-  const header = { api, version, correlationId, clientId: frame.clientId ?? "" };
-  return { request: encodeRequest({ ...header, body: body as never }), version };
+  const clientId = frame.clientId ?? "";
+  const encoded = encodeRequest({ api, version, correlationId, clientId, body: body as never });
+  return { request: encoded, version };
 }
 
 function isPreVote({ topics }: RequestOf<"vote">): boolean {

@@ -30,10 +30,13 @@ export function onDescribeQuorum(
     };
   }
   const { role, epoch } = core.quorumState;
-  const current = { leaderId: core.advertisedLeaderId, leaderEpoch: epoch };
   if (role.kind !== "leader") {
     return {
-      topics: inMetadataTopic({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, ...current }),
+      topics: inMetadataTopic({
+        errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,
+        leaderId: core.advertisedLeaderId,
+        leaderEpoch: epoch,
+      }),
     };
   }
   return {

@@ -26,8 +26,13 @@ export interface Position {
  */
 export function positionRequest(clusterId: string, epoch: number): RequestInit<"fetch"> {
   const fetchOffset = BigInt(Number.MAX_SAFE_INTEGER);
-  const partition = { partition: 0, currentLeaderEpoch: epoch, lastFetchedEpoch: epoch };
-  const topics = [{ topicId: METADATA_TOPIC_ID, partitions: [{ ...partition, fetchOffset }] }];
+  const partition = {
+    partition: 0,
+    currentLeaderEpoch: epoch,
+    lastFetchedEpoch: epoch,
+    fetchOffset,
+  };
+  const topics = [{ topicId: METADATA_TOPIC_ID, partitions: [partition] }];
   return { clusterId, topics };
 }
 
@@ -54,8 +59,12 @@ export function asPreVote(voterId: number, epoch: number, position: Position): R
     position.leaderId === voterId && position.epoch === epoch && !position.leading;
   const leaderId = hasResigned ? -1 : position.leaderId;
   const voteGranted = position.epoch < epoch || (position.epoch === epoch && leaderId === -1);
-  const partition = { errorCode: ErrorCode.NONE, leaderId, leaderEpoch: position.epoch };
-  const topics = inMetadataTopic({ ...partition, voteGranted });
+  const topics = inMetadataTopic({
+    errorCode: ErrorCode.NONE,
+    leaderId,
+    leaderEpoch: position.epoch,
+    voteGranted,
+  });
   return { errorCode: ErrorCode.NONE, topics, nodeEndpoints: [] };
 }
 

@@ -155,8 +155,13 @@ async function sendWithoutPartition(
     );
   }
   const version = Math.min(range.maxVersion, APIS[api].request.maxVersion);
-  const header = { version, correlationId: 0, clientId: CONTROLLER_SOFTWARE_NAME };
-  const request = encodeRequest({ api, ...header, body: { clusterId } });
+  const request = encodeRequest({
+    api,
+    version,
+    correlationId: 0,
+    clientId: CONTROLLER_SOFTWARE_NAME,
+    body: { clusterId },
+  });
   const { errorCode } = decodePeerResponse(api, version, await connection.exchange(request)).body;
   if (errorCode === ErrorCode.INCONSISTENT_CLUSTER_ID) {
     throw new PeerFailure("different-cluster", `it does not belong to the cluster ${clusterId}`);

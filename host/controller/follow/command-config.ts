@@ -1,6 +1,10 @@
 // Reads the file of `--command-config`: the security properties of a Kafka client, as Kafka's tools take them.
 
-import { SECURITY_PROTOCOLS } from "../../../src/controller/properties/listeners.ts";
+import {
+  SECURITY_PROTOCOLS,
+  usesSasl,
+  usesTls,
+} from "../../../src/controller/properties/listeners.ts";
 import { parseJaasConfig } from "../../../src/protocol/sasl/jaas-config.ts";
 import { isSaslMechanism, SASL_MECHANISMS } from "../../../src/protocol/sasl/mechanisms.ts";
 import type { SaslLogin } from "../../../src/protocol/sasl/sasl-client.ts";
@@ -31,15 +35,18 @@ export async function readSecurity(
   const groups = protocol.toLowerCase().split("_");
   const isUsed = (name: string) => groups.some((group) => name.startsWith(`${group}.`));
   const given = resolveConfigProviders(written, isUsed);
-  const login = protocol.startsWith("SASL_") ? loginOf(given) : null;
-  if (protocol !== "SSL" && protocol !== "SASL_SSL") return { login, tls: null };
+  const login = usesSasl(protocol) ? loginOf(given) : null;
+  if (!usesTls(protocol)) return { login, tls: null };
   // A client has no listeners, and no rules for other clients.
   const own = [...given].filter(([name]) => /^ssl\.(?!client\.auth|principal\.)/.test(name));
-  const options = { listener: "client", isClient: true, protocol, writeLine };
-  return {
-    login,
-    tls: await ListenerTls.open({ ...options, properties: Object.fromEntries(own) }),
-  };
+  const tls = await ListenerTls.open({
+    listener: "client",
+    isClient: true,
+    protocol,
+    writeLine,
+    properties: Object.fromEntries(own),
+  });
+  return { login, tls };
 }
 
 function loginOf(properties: ReadonlyMap<string, string>): SaslLogin {
@@ -54,7 +61,8 @@ function loginOf(properties: ReadonlyMap<string, string>): SaslLogin {
     text === undefined
       ? readJaasEntry(["KafkaClient"], mechanism)
       : parseJaasConfig(text, JAAS_CONFIG).options;
-  const [username, password] = [options?.get("username"), options?.get("password")];
+  const username = options?.get("username");
+  const password = options?.get("password");
   if (!username || !password)
     throw new Error(
       `${JAAS_CONFIG} must have the options username and password. Without that property, the entry KafkaClient of the JAAS file in KAFKA_OPTS applies.`,

@@ -74,8 +74,8 @@ export async function call<N extends ApiName>(
   body: RequestInit<N>,
   maxResponseBytes = MAX_FRAME_BYTES,
 ): Promise<ResponseOf<N>> {
-  const header = { api, version, correlationId: 0, clientId: CONTROLLER_SOFTWARE_NAME };
-  socket.write(withLengthPrefix(encodeRequest({ ...header, body })));
+  const request = { api, version, correlationId: 0, clientId: CONTROLLER_SOFTWARE_NAME, body };
+  socket.write(withLengthPrefix(encodeRequest(request)));
   return decodePeerResponse(api, version, await readResponse(socket, maxResponseBytes)).body;
 }
 

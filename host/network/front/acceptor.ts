@@ -111,7 +111,10 @@ export class Acceptor {
     server.on("secureConnection", (socket) => {
       this.#track(socket);
       const host = hostOf(socket);
-      if (host === null) return void socket.destroy();
+      if (host === null) {
+        socket.destroy();
+        return;
+      }
       try {
         this.#serve({ socket, host, principal: tls.principalOf(socket) });
       } catch (error) {

@@ -30,8 +30,10 @@ export async function openGateway(settings: GatewaySettings): Promise<Gateway> {
     new Uint8Array(pbkdf2Sync(password, salt, iterations, sizeBytes, hash));
   const options = linkedGateway(controllerId, new CallSocket(socketPath));
   const serve = createFetchHandler(consoleOf(await consoleFiles()), options);
-  const variables = { GATEWAY_OF: isFollower ? "follower" : "controller" };
-  const env = { ...variables, CONTROLLER_PROPERTIES: properties } as unknown as Env;
+  const env = {
+    GATEWAY_OF: isFollower ? "follower" : "controller",
+    CONTROLLER_PROPERTIES: properties,
+  } as unknown as Env;
   return (request, abort) =>
     serve(request, env, { waitUntil, abort } as unknown as ExecutionContext);
 }

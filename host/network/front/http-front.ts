@@ -144,7 +144,8 @@ class Requests {
     // The limit on connections does not bound the memory of requests that have lost theirs.
     const isExcess =
       this.#abandonedCount >= this.#maxAbandoned && this.#abandoned.has(networkOf(address));
-    if (++connection.inFlight > MAX_PIPELINED_REQUESTS || isExcess) socket.destroy();
+    connection.inFlight += 1;
+    if (connection.inFlight > MAX_PIPELINED_REQUESTS || isExcess) socket.destroy();
     if (socket.destroyed) return;
     const closed = new Promise<void>((resolve) => {
       response.once("close", () => {

@@ -107,7 +107,8 @@ async function describeQuorum(socket: Socket): Promise<DescribedQuorum> {
 }
 
 async function copyLog(session: Session, folder: string): Promise<void> {
-  let [start, end] = [EMPTY, EMPTY];
+  let start = EMPTY;
+  let end = EMPTY;
   for (let committed = 0; committed <= 0 || end.endOffset < committed; ) {
     const { partition } = await fetchAt(session, end);
     const { errorCode, snapshotId, records, highWatermark } = partition;
@@ -137,11 +138,12 @@ async function fetchAt(
   { endOffset, epoch }: EpochEnd,
 ) {
   const position = {
+    partition: 0,
     currentLeaderEpoch: leaderEpoch,
     fetchOffset: BigInt(endOffset),
     lastFetchedEpoch: epoch,
   };
-  const topics = [{ topicId: METADATA_TOPIC_ID, partitions: [{ partition: 0, ...position }] }];
+  const topics = [{ topicId: METADATA_TOPIC_ID, partitions: [position] }];
   const request = { clusterId, maxBytes: PART_BYTES, topics };
   const { errorCode, responses, nodeEndpoints } = await call(
     socket,
@@ -161,7 +163,10 @@ async function copySnapshot(
   path: string,
 ): Promise<void> {
   const snapshotId = { endOffset: BigInt(id.endOffset), epoch: id.epoch };
-  for (let [position, size] = [0n, 1n]; position < size; ) {
+  let position = 0n;
+  // The first response has the size.
+  let size = 1n;
+  while (position < size) {
     const partitions = [{ partition: 0, currentLeaderEpoch: leaderEpoch, snapshotId, position }];
     const request = {
       clusterId,

@@ -54,12 +54,15 @@ export function readDataFolder(
   for (const id of controllerIdsOf(data)) {
     read(id, () => {
       const reason = incompletenessOf(data, id);
-      if (reason === null) return void intact.push(...open(id, findDatabase(data, id), isRunning));
+      if (reason === null) {
+        intact.push(...open(id, findDatabase(data, id), isRunning));
+        return;
+      }
       errors.push(`Controller ${id} in ${data} is damaged, and may lack changes: ${reason}.`);
       for (const path of damagedDatabases(data, id)) {
         // Without a node, the copy does not count towards the majority that has every committed record.
-        const marked = { node: null, path: dirname(path) };
-        read(id, () => damaged.push(...open(id, path).map((copy) => ({ ...copy, ...marked }))));
+        const marked = (copy: MetadataCopy) => ({ ...copy, node: null, path: dirname(path) });
+        read(id, () => damaged.push(...open(id, path).map(marked)));
       }
     });
   }

@@ -64,7 +64,8 @@ function withFile<T>(path: string, flags: string, use: (file: number) => T): T {
  * in an index that it never flushes, so the result is only meaningful if the machine has kept running since that process.
  */
 export function hasEveryCommit(databasePath: string): boolean {
-  const [logPath, indexPath] = [`${databasePath}-wal`, `${databasePath}-shm`];
+  const logPath = `${databasePath}-wal`;
+  const indexPath = `${databasePath}-shm`;
   if (!existsSync(logPath) || !existsSync(indexPath)) return false;
   const index = readFileSync(indexPath);
   if (index.length < FRAME_COUNT_POSITION + 4) return false;

@@ -70,9 +70,21 @@ export class ActiveController {
     this.#parts = parts;
     this.#sinceMs = nowMs;
     this.pipeline = pipeline;
-    const own = { sessions, detector, mutationQuotas, pipeline, voters: () => replica.voters() };
     const policies = new PolicyEnforcer(parts);
-    this.scope = { settings, metadata, clock, prng, budget, apachePeers, policies, ...own };
+    this.scope = {
+      settings,
+      metadata,
+      clock,
+      prng,
+      budget,
+      apachePeers,
+      policies,
+      sessions,
+      detector,
+      mutationQuotas,
+      pipeline,
+      voters: () => replica.voters(),
+    };
     this.transfer = new LeadershipTransfer(parts);
     this.brokers = new BrokerMonitor(this.scope, () => replica.answerBrokerFetches(), nowMs);
     this.#executor = new OperationExecutor(parts, this.scope);
@@ -124,7 +136,9 @@ export class ActiveController {
   onDeadline(nowMs: number): void {
     this.pipeline.onDeadline(nowMs);
     const queue = (step: (nowMs: number) => void): void => {
-      const run = (startedMs: number) => (this.pipeline.isOpen ? void step(startedMs) : undefined);
+      const run = (startedMs: number): undefined => {
+        if (this.pipeline.isOpen) step(startedMs);
+      };
       this.#parts.scheduler.enqueue({ lane: "background", run });
     };
     this.brokers.queueDue(nowMs, queue);

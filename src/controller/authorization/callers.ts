@@ -90,12 +90,15 @@ export class Callers {
       proof === "password" ||
       (proof === "access-token" && !isSecretReplaced);
     const identity = {
+      kind: "connection",
+      clientId,
+      forwardedBy: null,
       principal,
       host,
       mayRequestTokens,
       hasAccessToken: proof === "access-token",
-    };
-    return this.#create({ kind: "connection", clientId, forwardedBy: null, ...identity }, request);
+    } as const;
+    return this.#create(identity, request);
   }
 
   /** `request` is the name of the request in the log. */
@@ -104,8 +107,15 @@ export class Callers {
     { tokenId, principal, isSecretReplaced }: TokenOwner & { readonly tokenId: string },
     request: string,
   ): Caller {
-    const identity = { principal, host: clientHost(host), mayRequestTokens: !isSecretReplaced };
-    return this.#create({ kind: "token", tokenId, requestId, ...identity }, request);
+    const identity = {
+      kind: "token",
+      tokenId,
+      requestId,
+      principal,
+      host: clientHost(host),
+      mayRequestTokens: !isSecretReplaced,
+    } as const;
+    return this.#create(identity, request);
   }
 
   /** The client whose request a broker has forwarded in an Envelope (KIP-590). `address` has been validated. */
@@ -118,12 +128,15 @@ export class Callers {
     { request, clientId }: RequestHeader,
   ): Caller {
     const identity = {
+      kind: "connection",
+      clientId,
+      forwardedBy,
       principal: `${principal.type}:${principal.name}`,
       host: present(ipText(address), "The address of an Envelope has been checked"),
       // The broker has checked that its connection is not plaintext.
       mayRequestTokens: !principal.tokenAuthenticated,
-    };
-    return this.#create({ kind: "connection", clientId, forwardedBy, ...identity }, request);
+    } as const;
+    return this.#create(identity, request);
   }
 
   #create(subject: CallerOrigin & CallerIdentity, request: string): Caller {

@@ -156,7 +156,8 @@ export class PeerMessages {
     const key = `${kind.name} ${JSON.stringify(to)}`;
     const waiting = this.#shared.get(key) ?? [];
     this.#shared.set(key, waiting);
-    if (waiting.push(onResult) > 1) return;
+    waiting.push(onResult);
+    if (waiting.length > 1) return;
     const onResponse = (response: Response | null, nowMs: number): void => {
       this.#shared.delete(key);
       for (const handler of waiting) handler(response as never, nowMs);
@@ -181,8 +182,14 @@ export class PeerMessages {
     });
     const bytes = encodeRequest({ api, version, correlationId: 0, clientId: "quorate", body });
     const receiver = typeof to === "number" ? { voterId: to } : to;
-    const call = { correlationId, bytes, timeoutMs: this.#timeoutMs, isImmediate: true };
-    this.#send({ kind: "peer-call", ...receiver, ...call });
+    this.#send({
+      kind: "peer-call",
+      ...receiver,
+      correlationId,
+      bytes,
+      timeoutMs: this.#timeoutMs,
+      isImmediate: true,
+    });
   }
 
   #begin(onResponse: OnResponse): number {

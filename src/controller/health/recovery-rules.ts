@@ -144,10 +144,9 @@ function replacementVote(self: Self, leader: VoterReport, round: Round): Electio
   const reported = round.reports.filter(({ remembersVotes }) => remembersVotes).length;
   // Each majority must include a voter that has reported. A newer leader could otherwise count on this controller.
   if (reported <= voterCount - majorityOf(voterCount)) return null;
-  const known = { ...NO_ELECTION, floor: leader.logEnd };
   const isObserver = !round.voters.some((voter) => isReplicaOf(voter, self));
   if (isObserver || reported === voterCount - 1) {
-    return { ...known, leaderEpoch: leader.epoch, leaderId: leader.id };
+    return { ...NO_ELECTION, floor: leader.logEnd, leaderEpoch: leader.epoch, leaderId: leader.id };
   }
   // A silent voter may be a candidate with the lost vote. It has needed the pre-votes of a majority, so its epoch is at most
   // the next one.

@@ -220,8 +220,19 @@ export class StorageWatch {
     const isDynamic = replica.kraftVersion > 0;
     const isSettled = isLeader ? replica.hasCommittedVoters : replica.areVotersCommitted;
     const mayChangeVoters = isDynamic && !isSettled;
-    const state = { isLeader, isIntact, remembersVotes, mayChangeVoters, lastLeader };
-    return { id, epoch, logEnd, ...state, document, voters, acknowledged: this.#acknowledged.all };
+    return {
+      id,
+      epoch,
+      logEnd,
+      isLeader,
+      isIntact,
+      remembersVotes,
+      mayChangeVoters,
+      lastLeader,
+      document,
+      voters,
+      acknowledged: this.#acknowledged.all,
+    };
   }
 }
 

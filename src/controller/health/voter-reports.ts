@@ -162,14 +162,15 @@ export class ReportRounds {
       // A leader reveals its log only to a request of its own epoch.
       if (leaderId === id && epoch !== asked.epoch)
         return this.#askApache({ id, document, epoch }, onReport);
-      const log = { logEnd: leading?.logEnd ?? { epoch: 0, endOffset: 0 }, isLogUnknown: !leading };
-      const unknown = { isIntact: true, remembersVotes: false, mayChangeVoters: true };
       onReport({
         id,
         epoch,
         isLeader: leading !== null,
-        ...log,
-        ...unknown,
+        logEnd: leading?.logEnd ?? { epoch: 0, endOffset: 0 },
+        isLogUnknown: !leading,
+        isIntact: true,
+        remembersVotes: false,
+        mayChangeVoters: true,
         document,
         voters: [],
         acknowledged: [],

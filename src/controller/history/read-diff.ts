@@ -38,8 +38,17 @@ interface Place {
 }
 
 const ITEM_KIND = keyOf<ImageItem["kind"]>({
-  ...{ feature: 0, controller: 0, broker: 0, topic: 0, partition: 0, config: 0, quota: 0 },
-  ...{ "scram-credential": 0, "delegation-token": 0, acl: 0, "producer-ids": 0 },
+  feature: 0,
+  controller: 0,
+  broker: 0,
+  topic: 0,
+  partition: 0,
+  config: 0,
+  quota: 0,
+  "scram-credential": 0,
+  "delegation-token": 0,
+  acl: 0,
+  "producer-ids": 0,
 });
 
 export const diffReads = {

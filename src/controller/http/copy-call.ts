@@ -28,7 +28,9 @@ export const copyCalls = {
     servedBy: "member",
     hasLargeReply: true,
     execute(parts: CopyParts, request, reply: Send<CopyReply>) {
-      const run = (nowMs: number) => void reply(executeCopyCall(parts, request, nowMs));
+      const run = (nowMs: number): undefined => {
+        reply(executeCopyCall(parts, request, nowMs));
+      };
       parts.scheduler.schedule({ lane: "read", owner: ownerOfIdentity(request.sender), run });
     },
   }),

@@ -224,11 +224,18 @@ function replay(
     return;
   }
   const body = decode(schema, apiVersion, response);
-  const at = { offset, epoch: epoch ?? scope.metadata.log.epochAt(offset) };
+  const reply = {
+    kind: "written",
+    api,
+    body,
+    offset,
+    epoch: epoch ?? scope.metadata.log.epochAt(offset),
+    replayed: true,
+  } as const;
   pipeline.confirm(
     // Without `nothingWritten`: until the change is committed, its outcome is unknown.
     (error, message) => responder.refuse(error, message),
-    () => replyToGateway(responder, { kind: "written", api, body, ...at, replayed: true }),
+    () => replyToGateway(responder, reply),
   );
 }
 

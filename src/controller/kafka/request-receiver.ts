@@ -73,7 +73,9 @@ export class RequestReceiver {
     }
     // The connection keeps the frame, so that its memory is counted, and is freed when the connection closes.
     connection.undecoded.push(request);
-    const run = () => void this.#decodeNext(connection);
+    const run = (): undefined => {
+      this.#decodeNext(connection);
+    };
     if (needsTurn) scheduler.schedule({ lane: "receipt", owner: connection.client.principal, run });
     else scheduler.afterAdmissionChange(run);
   }

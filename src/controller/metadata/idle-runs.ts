@@ -157,7 +157,8 @@ export class IdleRuns {
   }
 
   #firstThat(isReached: (run: CountedRun) => boolean): number {
-    let [low, high] = [0, this.#runs.length];
+    let low = 0;
+    let high = this.#runs.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (isReached(this.#runs[middle] as CountedRun)) high = middle;

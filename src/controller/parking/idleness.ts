@@ -55,12 +55,20 @@ export class Idleness {
 }
 
 function hasWork(parts: ControllerParts, nowMs: number): boolean {
-  const { faults, log, storageTasks, metadata, replica, scheduler, settings } = parts;
-  // A fault is in memory. It must stay visible, and its repair must continue.
-  if (faults.current.length > 0 || !log.isApplied || storageTasks.hasWork) return true;
-  if (scheduler.nextDeadlineMs() <= nowMs) return true;
-  if (!replica.isLeader) return false;
-  if (!parts.leadership.isActive || replica.highWatermark < log.endOffset) return true;
+  const { faults, log, storageTasks, replica, scheduler } = parts;
+  return (
+    // A fault is in memory. It must stay visible, and its repair must continue.
+    faults.current.length > 0 ||
+    !log.isApplied ||
+    storageTasks.hasWork ||
+    scheduler.nextDeadlineMs() <= nowMs ||
+    (replica.isLeader && hasWorkAsLeader(parts, nowMs))
+  );
+}
+
+function hasWorkAsLeader(parts: ControllerParts, nowMs: number): boolean {
+  const { leadership, log, metadata, replica, settings } = parts;
+  if (!leadership.isActive || replica.highWatermark < log.endOffset) return true;
   const brokers = metadata.view().brokers();
   if (brokers.some(({ fenced }) => !fenced)) return true;
   // A controller that is no voter is not asked to park, and would wake the others.
@@ -71,7 +79,6 @@ function hasWork(parts: ControllerParts, nowMs: number): boolean {
 export function parkedStateOf({ settings, replica, log, metadata }: ControllerParts): ParkedState {
   const { controllerId, document } = settings;
   const { epoch, leaderId, kraftVersion } = replica;
-  const offsets = { highWatermark: log.endOffset, logEndOffset: log.endOffset };
   const voters = voterEndpoints(replica);
   const context = { clusterId: document.clusterId, leaderId, kraftVersion, caller: GATEWAY };
   return {
@@ -81,7 +88,8 @@ export function parkedStateOf({ settings, replica, log, metadata }: ControllerPa
       role: PARKED,
       leaderId: -1,
       epoch,
-      ...offsets,
+      highWatermark: log.endOffset,
+      logEndOffset: log.endOffset,
       voters,
       faults: [],
       isVoter: replica.isVoter,

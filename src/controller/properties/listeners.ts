@@ -35,7 +35,7 @@ const MECHANISM_PREFIX = /^([^.A-Z]+)\.((?:sasl\.|connections\.max\.reauth).*)$/
 const ANY_ADDRESS = "0.0.0.0";
 export const MAX_PORT = 65_535;
 
-export function usesTls(protocol: SecurityProtocol): boolean {
+export function usesTls(protocol: SecurityProtocol): protocol is "SSL" | "SASL_SSL" {
   return protocol === "SSL" || protocol === "SASL_SSL";
 }
 

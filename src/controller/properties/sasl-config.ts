@@ -77,7 +77,8 @@ export function voterLogin(properties: Properties): SaslLogin | null {
   if (!usesSasl(securityProtocol)) return null;
   const mechanism = supported(VOTER_MECHANISM, voterMechanism(properties));
   const options = jaasConfig(properties, name, mechanism)?.options;
-  const [username, password] = [options?.get("username"), options?.get("password")];
+  const username = options?.get("username");
+  const password = options?.get("password");
   if (username && password) return { mechanism, username, password };
   throw new RangeError(
     `Cannot authenticate at other voters: ${jaasProperty(name, mechanism)} must have the options username and password. ${JAAS_FILE_HINT}`,

@@ -44,12 +44,20 @@ import type { TopicVisibility } from "./visible-topics.ts";
 const MAX_MARKED = 10_000;
 
 const MARK = keyOf<Exclude<PartitionMark, "awaiting-survivor"> | MinIsrState>({
-  ...{ reassigning: 0, leaderless: 0, imbalanced: 0, elr: 0 },
-  ...{ "under-replicated": 0, "at-min-isr": 0, "under-min-isr": 0 },
+  reassigning: 0,
+  leaderless: 0,
+  imbalanced: 0,
+  elr: 0,
+  "under-replicated": 0,
+  "at-min-isr": 0,
+  "under-min-isr": 0,
 });
 
 const ACL_FILTER = v.object({
-  ...{ resourceType: int8, patternType: int8, operation: int8, permissionType: int8 },
+  resourceType: int8,
+  patternType: int8,
+  operation: int8,
+  permissionType: int8,
   resourceName: v.nullable(shortText),
   principal: v.nullable(shortText),
   host: v.nullable(shortText),

@@ -189,8 +189,7 @@ function* readTopic(
 ): Steps<TopicResult> {
   const topic = view.topicByName(name);
   if (topic === null) {
-    const nothing = { partitions: [], more: false, replicationFactor: 0, etag: etagOf(null) };
-    return { topic, ...nothing };
+    return { topic, partitions: [], more: false, replicationFactor: 0, etag: etagOf(null) };
   }
   const from = range?.from ?? 0;
   const end = Math.min(from + (range?.limit ?? topic.partitionCount), topic.partitionCount);

@@ -30,8 +30,10 @@ export class SaslServer {
 
   /** Begins an exchange with the client at `host`. */
   begin({ mechanism, options }: MechanismConfig, host: string): MechanismServer {
-    const shared = { options, credentials: this.#credentials, random: this.#random };
-    const scram = mechanism === "PLAIN" ? null : scramServer({ ...shared, mechanism });
+    const credentials = this.#credentials;
+    const random = this.#random;
+    const scram =
+      mechanism === "PLAIN" ? null : scramServer({ options, credentials, random, mechanism });
     const parts = this.#parts;
     const limited = this.#limited.bind(this);
     return function* onMessage(bytes, nowMs) {

@@ -66,7 +66,8 @@ export class SaslSession {
     if (kind === "exchange" && api === "saslAuthenticate") return "session";
     if (kind === "handshake" && api === "saslHandshake") return "session";
     if (kind === "handshake" && api === "apiVersions") {
-      if (++this.#apiVersionsRequests <= MAX_API_VERSIONS_REQUESTS) return "handler";
+      this.#apiVersionsRequests += 1;
+      if (this.#apiVersionsRequests <= MAX_API_VERSIONS_REQUESTS) return "handler";
     }
     const { securityProtocol } = this.listener;
     return { reason: `a request came before the authentication that ${securityProtocol} requires` };

@@ -72,8 +72,11 @@ export class Scheduler {
    * ACL that was acknowledged before.
    */
   whenApplied(read: (nowMs: number) => void): void {
-    if (this.isStateBehind) this.schedule({ lane: "read", run: (nowMs) => void read(nowMs) });
-    else read(this.nowMs);
+    const run = (nowMs: number): undefined => {
+      read(nowMs);
+    };
+    if (this.isStateBehind) this.schedule({ lane: "read", run });
+    else run(this.nowMs);
   }
 
   /** Notes that the records before `endOffset` change a broker, a feature, an access token or an ACL on the cluster. */

@@ -43,8 +43,13 @@ export class ComparisonRound {
     this.#request = request;
     this.#requestDigest = requestDigest;
     this.#startedMs = nowMs;
-    const times = { nextPollMs: nowMs, lastResponseMs: nowMs, lastWorkedMs: nowMs };
-    for (const id of voterIds) this.#participants.set(id, { progress: NOT_STARTED, ...times });
+    for (const id of voterIds)
+      this.#participants.set(id, {
+        progress: NOT_STARTED,
+        nextPollMs: nowMs,
+        lastResponseMs: nowMs,
+        lastWorkedMs: nowMs,
+      });
   }
 
   get request(): DigestRequest {

@@ -26,7 +26,8 @@ export function* batchesFrom(
   while (endOf(batch) < snapshot.sizeBytes) {
     next ??= at(endOf(batch));
     verifyAdjacent(snapshot, batch, next);
-    [batch, next] = [next, null];
+    batch = next;
+    next = null;
     yield batch;
   }
 }

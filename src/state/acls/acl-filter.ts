@@ -93,11 +93,16 @@ export function matchesFilter(acl: AclState, filter: AclFilter): boolean {
 }
 
 function matchesPattern(acl: AclState, { resourceType, resourceName, patternType }: AclFilter) {
-  if (resourceType !== ResourceType.ANY && resourceType !== acl.resourceType) return false;
-  const isExact = patternType === PatternType.ANY || patternType === acl.patternType;
-  if (!isExact && patternType !== PatternType.MATCH) return false;
-  if (resourceName === null || acl.resourceName === resourceName) return true;
-  if (isExact) return false;
+  const hasResourceType = resourceType === ResourceType.ANY || resourceType === acl.resourceType;
+  const hasPatternType = patternType === PatternType.ANY || patternType === acl.patternType;
+  const hasName = resourceName === null || resourceName === acl.resourceName;
+  if (hasPatternType) return hasResourceType && hasName;
+  const findsCovering = patternType === PatternType.MATCH;
+  return hasResourceType && findsCovering && (hasName || covers(acl, resourceName));
+}
+
+/** Whether the wildcard or the prefix of an ACL includes a resource with this name. */
+function covers(acl: AclState, resourceName: string): boolean {
   if (acl.patternType === PatternType.LITERAL) return acl.resourceName === WILDCARD;
   return resourceName.startsWith(acl.resourceName);
 }

@@ -56,7 +56,8 @@ function parseIpv4Cidr(pattern: string): Cidr | Refusal {
 
 function parseIpv6Cidr(pattern: string): Cidr | Refusal {
   const slash = pattern.indexOf("/");
-  const [text, digits] = [pattern.slice(0, slash), pattern.slice(slash + 1)];
+  const text = pattern.slice(0, slash);
+  const digits = pattern.slice(slash + 1);
   const prefixLength = Number(digits);
   const isInteger =
     /^[+-]?\d+$/.test(digits) && prefixLength >= -INT32_MAX - 1 && prefixLength <= INT32_MAX;

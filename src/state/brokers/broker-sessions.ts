@@ -130,7 +130,9 @@ export class BrokerSessions {
   /** The process of this incarnation has ended, so its session no longer keeps the next one from registering. */
   onGone({ brokerId, epoch }: BrokerState): void {
     const session = this.#sessions.get(brokerId);
-    if (session?.epoch === epoch) Object.assign(session, { isGone: true, wasGone: true });
+    if (session?.epoch !== epoch) return;
+    session.isGone = true;
+    session.wasGone = true;
   }
 
   wasGone({ brokerId, epoch }: BrokerState): boolean {

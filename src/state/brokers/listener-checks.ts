@@ -105,7 +105,10 @@ export class ListenerChecks {
       // After a failed routine check, the proof could not be repeated.
       entry.dueMs = nowMs + SUSPICION_MS;
     } else if (state === "open") entry.dueMs = nowMs + ROUTINE_MS;
-    else if (entry.isOpen) Object.assign(entry, { dueMs: nowMs + SCAN_MS, pauseMs: SCAN_MS });
+    else if (entry.isOpen) {
+      entry.dueMs = nowMs + SCAN_MS;
+      entry.pauseMs = SCAN_MS;
+    }
     entry.isOpen = state === "open";
   }
 

@@ -40,8 +40,13 @@ export function decideLimitIdempotencyExpiry(
   let bytes = 0;
   for (const stored of view.responsesExpiringFrom(latestMs + toleranceMs, MAX_REDATED)) {
     const { expirationTimestampMs: _, response, offset, epoch, ...change } = stored;
-    const origin = { offset: BigInt(offset), epoch: epoch ?? epochAt(offset) };
-    const data = { ...change, ...origin, answer: response, expirationTimestamp: BigInt(latestMs) };
+    const data = {
+      ...change,
+      offset: BigInt(offset),
+      epoch: epoch ?? epochAt(offset),
+      answer: response,
+      expirationTimestamp: BigInt(latestMs),
+    };
     records.push({ type: "rememberedAnswer", version: FIRST_VERSION_WITH_ORIGIN, data });
     bytes += response.length;
     if (bytes >= MAX_REDATED_BYTES) break;

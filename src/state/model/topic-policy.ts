@@ -46,23 +46,32 @@ export interface TopicExemption {
 /** Returns POLICY_VIOLATION or null. */
 type Check = Steps<Refusal | null>;
 
+export interface TopicShape {
+  readonly partitions: number;
+  readonly replicationFactor: number;
+}
+
+export interface ChangedResource {
+  readonly resourceType: number;
+  readonly resourceName: string;
+}
+
+export interface ChangedConfig {
+  readonly name: string;
+  /** Null if the config is deleted. */
+  readonly value: string | null;
+}
+
 /** Applies the policies to the changes of one request, in their order. A decision gets none if the cluster has no policy. */
 export interface PolicyGuard {
-  checkingCreation(
-    name: string,
-    shape: { readonly partitions: number; readonly replicationFactor: number },
-    configs: ReadonlyMap<string, string>,
-  ): Check;
+  checkingCreation(name: string, shape: TopicShape, configs: ReadonlyMap<string, string>): Check;
   checkingPartitions(name: string, before: number, after: number): Check;
   checkingFactor(name: string, before: number, after: number): Check;
   checkingDeletion(name: string, topicId: Uuid): Check;
   /** For any other change that discards messages. `problem` says which ones. */
   checkingDiscard(name: string, topicId: Uuid, problem: string): Check;
   /** For valid changes of any resource. Later checks assume that the accepted ones are made. */
-  checkingConfigs(
-    resource: { readonly resourceType: number; readonly resourceName: string },
-    changes: readonly { readonly name: string; readonly value: string | null }[],
-  ): Check;
+  checkingConfigs(resource: ChangedResource, changes: readonly ChangedConfig[]): Check;
   /** To be called for each accepted change of the number of partitions, which is 0 for a topic that does not exist. */
   onResized(name: string, before: number, after: number): void;
 }

@@ -109,8 +109,14 @@ function follow(progress: Progress, move: ActiveMove): void {
     if (next.state === "running" && partition.leader !== NO_LEADER)
       change(progress, partition, { topicId, partitionIndex }, "preferred");
   } else if (isUnwanted(next, partition) && canRevert(partition)) {
-    const original = { replicas: move.from, addingReplicas: [], removingReplicas: [] };
-    change(progress, partition, { topicId, partitionIndex, ...original }, "online");
+    const original = {
+      topicId,
+      partitionIndex,
+      replicas: move.from,
+      addingReplicas: [],
+      removingReplicas: [],
+    };
+    change(progress, partition, original, "online");
   } else {
     // An unclean election of the only new replica leaves its reassignment pending, and no change of the ISR follows.
     if (isSameList(move.to, [partition.leader]))

@@ -45,8 +45,15 @@ export function inheritedState(last: OperationState, limits: Limits): Partial<Op
   const { operationId, startedMs, state, pauseReason, epoch } = last;
   const { finishedMoves, moves, throttledTopics, throttledBrokers } = last;
   return {
-    ...{ operationId, startedMs, state, pauseReason, epoch },
-    ...{ finishedMoves, moves, throttledTopics, throttledBrokers },
+    operationId,
+    startedMs,
+    state,
+    pauseReason,
+    epoch,
+    finishedMoves,
+    moves,
+    throttledTopics,
+    throttledBrokers,
     rateBytesPerSecond: limits.rateBytesPerSecond ?? last.rateBytesPerSecond,
     maxMovesPerBroker: limits.maxMovesPerBroker ?? last.maxMovesPerBroker,
   };

@@ -151,7 +151,8 @@ export class Layout {
     this.#rackNumbers.set(rack, rackNumber);
     this.#numbers.set(brokerId, this.brokerIds.length);
     this.racks.push(rackNumber);
-    return this.brokerIds.push(brokerId) - 1;
+    this.brokerIds.push(brokerId);
+    return this.brokerIds.length - 1;
   }
 }
 

@@ -74,7 +74,8 @@ export class LocalSearch {
     let lastChanged = -1;
     let passes = 0;
     do {
-      this.#isSavingCopies = passes++ < MAX_SAVING_PASSES;
+      this.#isSavingCopies = passes < MAX_SAVING_PASSES;
+      passes += 1;
       for (const topic of this.#problem.topics()) {
         if (topic.start === lastChanged && topic.end > topic.start) return;
         yield* this.#count(topic);

@@ -76,7 +76,10 @@ export class RackRule {
       let least = Infinity;
       for (const id of candidates) {
         const count = countOf(this.#racksById.get(id), racks);
-        if (count < least && !chosen.includes(id)) [best, least] = [id, count];
+        if (count < least && !chosen.includes(id)) {
+          best = id;
+          least = count;
+        }
         if (least === 0) break;
       }
       if (best === undefined) break;

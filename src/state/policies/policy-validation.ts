@@ -114,7 +114,8 @@ function contradiction(first: TopicPolicy, second: TopicPolicy): string | null {
     if (Number(min ?? 0) > Number(max ?? Infinity))
       return `the minimum of ${min} for ${lower} is above the maximum of ${max} for ${upper}`;
   }
-  const [some, others] = [first.namePrefixes.map(prefixed), second.namePrefixes.map(prefixed)];
+  const some = first.namePrefixes.map(prefixed);
+  const others = second.namePrefixes.map(prefixed);
   if (some.length === 0 || others.length === 0) return null;
   const isPossible = some.some((one) => others.some((other) => overlap(one, other)));
   return isPossible ? null : "no name is allowed";

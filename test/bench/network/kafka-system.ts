@@ -93,8 +93,13 @@ export class KafkaSystem implements System {
       const member = this.#quorum.members.indexOf(active);
       prefix = cluster.newPrefix("load");
       return load.run({
-        ...{ wire: "create-topics", replicationFactor: REPLICATION_FACTOR, keepsConnections: true },
-        ...{ clients, durationMs, prefix, port: listenerPort(this.#quorum, member) },
+        wire: "create-topics",
+        replicationFactor: REPLICATION_FACTOR,
+        keepsConnections: true,
+        clients,
+        durationMs,
+        prefix,
+        port: listenerPort(this.#quorum, member),
         tls: tlsServer(machines, machines.servers[member]!),
       });
     });
@@ -117,8 +122,12 @@ export class KafkaSystem implements System {
     const { clusterId, bootstrap: controllers } = this.#quorum;
     const starts = STOCK_BROKERS.map(async ({ metric, nodeId, properties }) => {
       const broker = await createBroker({
-        ...{ version: TOOL_VERSION, nodeId, clusterId, controllers },
-        ...{ folder: machines.folder, host: machines.client },
+        version: TOOL_VERSION,
+        nodeId,
+        clusterId,
+        controllers,
+        folder: machines.folder,
+        host: machines.client,
         properties: { ...tlsProperties(machines), ...properties },
       });
       const port = await localPort(machines, machines.client, broker.port);

@@ -75,8 +75,13 @@ test("a change is audited with the real address of its client, and arrives on an
     events += bytes;
   });
   const acl = {
-    ...{ resource_type: "TOPIC", resource_name: "orders", pattern_type: "LITERAL" },
-    ...{ principal: "User:ada", host: "*", operation: "READ", permission: "ALLOW" },
+    resource_type: "TOPIC",
+    resource_name: "orders",
+    pattern_type: "LITERAL",
+    principal: "User:ada",
+    host: "*",
+    operation: "READ",
+    permission: "ALLOW",
   };
   expect((await send(`${cluster}/acls`, JSON.stringify(acl))).statusCode).toBe(201);
   const audit = await quorum.controllers[0].waitFor("audit", { request: "CreateAcls" });

@@ -58,8 +58,13 @@ test("a watcher without the permission of brokers raises no fault", async () => 
   const cluster = await RestartCluster.start();
   const { gateway } = cluster;
   await gateway.ask("POST", "/acls", {
-    ...{ resource_type: "CLUSTER", resource_name: "kafka-cluster", pattern_type: "LITERAL" },
-    ...{ principal: "User:a", host: "*", operation: "READ", permission: "ALLOW" },
+    resource_type: "CLUSTER",
+    resource_name: "kafka-cluster",
+    pattern_type: "LITERAL",
+    principal: "User:a",
+    host: "*",
+    operation: "READ",
+    permission: "ALLOW",
   });
   await watchAhead(liveClient(gateway, { token: await gateway.makeToken("User:a") }));
   expect(cluster.faults()).toEqual([]);

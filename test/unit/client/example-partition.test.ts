@@ -6,8 +6,15 @@ import { MessageLog } from "../../../examples/broker/message-log.ts";
 import { Partition } from "../../../examples/broker/partition.ts";
 
 const REPLICA: Replica = {
-  ...{ topicId: "id", topicName: "orders", partitionId: 0, isLeader: true, leaderId: 101 },
-  ...{ leaderEpoch: 0, replicaIds: [101, 102], isr: [101, 102], requiredIds: [101, 102] },
+  topicId: "id",
+  topicName: "orders",
+  partitionId: 0,
+  isLeader: true,
+  leaderId: 101,
+  leaderEpoch: 0,
+  replicaIds: [101, 102],
+  isr: [101, 102],
+  requiredIds: [101, 102],
 };
 
 test("the fetch of a replaced follower process acknowledges no message", async () => {

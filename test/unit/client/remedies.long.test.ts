@@ -339,8 +339,13 @@ describe("a plan", () => {
   test("with too few brokers does not name a topic that the caller may not describe", async () => {
     const { cluster } = await startWith(1, [11, 12, 13, 15]);
     await cluster.gateway.ask("POST", "/acls", {
-      ...{ principal: "User:bob", host: "*", operation: "ALTER", permission: "ALLOW" },
-      ...{ resource_type: "CLUSTER", resource_name: "kafka-cluster", pattern_type: "LITERAL" },
+      principal: "User:bob",
+      host: "*",
+      operation: "ALTER",
+      permission: "ALLOW",
+      resource_type: "CLUSTER",
+      resource_name: "kafka-cluster",
+      pattern_type: "LITERAL",
     });
     const token = await cluster.gateway.makeToken("User:bob");
     const { operations } = liveClient(cluster.gateway, { token }).client;

@@ -37,7 +37,10 @@ function takesPosition({ query, headers = {} }: Route): boolean {
 /** The error codes that a route can respond with, and what each one means there. */
 export function errorsOf(route: Route): RouteErrors {
   const common = [
-    ...[400, 414, 40302, 50002],
+    400,
+    414,
+    40302,
+    50002,
     ...(route.permission === null ? [] : [40101, 40301, 42901, 42902, 42903, 50003, 50302]),
     ...(isClusterScoped(route) ? [404] : []),
     ...(takesPosition(route) ? [41001] : []),

@@ -82,7 +82,9 @@ export class Reservation {
     this.#stalledMs = 0;
     const isStalled = () => this.#stalledMs + LEASE_MS > CONNECTIONS.httpStallMs;
     // A lease also expires while the process is busy. The next renewal then counts the part again.
-    permit.onRevoked = () => void (isStalled() && this.onLost());
+    permit.onRevoked = () => {
+      if (isStalled()) this.onLost();
+    };
     this.#timer = setInterval(() => {
       this.#stalledMs += RENEW_MS;
       if (!isStalled()) semaphore.renew(permit);

@@ -138,8 +138,13 @@ export class HostedVoters {
       ...one,
       directoryId: directoryOf(quorum, one.id) ?? "",
     }));
-    const address = { host: first.host, port: port ?? freePort(first.port, voters) };
-    return joiningDocument(source, { id, directoryId: newUuid(), ...address }, voters);
+    const joining = {
+      id,
+      directoryId: newUuid(),
+      host: first.host,
+      port: port ?? freePort(first.port, voters),
+    };
+    return joiningDocument(source, joining, voters);
   }
 
   async #send(id: number, sent: Promise<LifecycleReply>): Promise<LifecycleReply> {

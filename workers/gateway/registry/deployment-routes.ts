@@ -65,11 +65,12 @@ function creatingAnyCluster(single: Route): Route {
       const parts = { clusterId: "", params: {}, query: {}, body };
       const response = await single.handle(new Call(context, parts) as typeof call);
       const url = clusterUrl(context, name);
-      const added = { name, url, bridge_command: `quorate bridge --url ${url}` };
       const headers = {
         Location: present(response.headers.get("Location"), "a cluster has a URL"),
       };
-      return context.json({ ...(await response.json<object>()), ...added }, 201, headers);
+      const cluster = await response.json<object>();
+      const created = { ...cluster, name, url, bridge_command: `quorate bridge --url ${url}` };
+      return context.json(created, 201, headers);
     },
   };
 }

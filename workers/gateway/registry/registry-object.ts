@@ -212,8 +212,12 @@ export class RegistryObject extends DurableObject<Env> implements RegistryRpc, R
     const { storage } = this.ctx;
     const query = "SELECT min(alarm_ms) AS next FROM clusters WHERE alarm_ms IS NOT NULL";
     const { next } = storage.sql.exec<{ next: number | null }>(query).one();
+    if (next === null) {
+      void storage.deleteAlarm();
+      return;
+    }
     // An alarm for the millisecond of the running one is lost.
-    void (next === null ? storage.deleteAlarm() : storage.setAlarm(Math.max(next, Date.now() + 1)));
+    void storage.setAlarm(Math.max(next, Date.now() + 1));
   }
 
   #get(name: string): ClusterRecord | null {

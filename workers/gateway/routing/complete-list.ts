@@ -96,7 +96,9 @@ function streamOf(pieces: AsyncGenerator<Uint8Array>): ReadableStream<Uint8Array
       if (done) controller.close();
       else controller.enqueue(value);
     },
-    cancel: async () => void (await pieces.return(null)),
+    cancel: async () => {
+      await pieces.return(null);
+    },
   };
   return new ReadableStream(source, { highWaterMark: 0 });
 }

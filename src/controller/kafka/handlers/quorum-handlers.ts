@@ -31,10 +31,11 @@ export const QUORUM_HANDLERS = {
   },
   fetchSnapshot: consensus("fetchSnapshot"),
   // Kafka's admin client does not ask again after a response without a leader, and its call hangs until it times out.
-  describeCluster: (parts, request, context) =>
-    void parts.leadership.whenLeaderIsKnown(context.nowMs, () =>
+  describeCluster(parts, request, context): undefined {
+    parts.leadership.whenLeaderIsKnown(context.nowMs, () =>
       describeClusterNow(parts, request, context),
-    ),
+    );
+  },
   controllerRegistration: mutation((view, request, { caller }, { settings }) => {
     const refusal = controllerRegistrationRefusal(settings, caller, request.controllerId);
     if (refusal !== null) return responseOnly(errorFields(refusal));

@@ -18,8 +18,14 @@ test.each([[[14]], [[13, 14]]])(
     expect(moves.some(({ to }) => to.includes(14))).toBe(true);
     expect(moving.start(leaving(...brokerIds), { rateBytesPerSecond: undefined })).toBeNull();
     expect(moving.status).toMatchObject({
-      ...{ operationId, startedMs, brokerIds: [13, 14], leavingBrokerIds: [13, 14] },
-      ...{ rateBytesPerSecond: 1000, maxMovesPerBroker: 2, finishedMoves: 1, blockedCount: 0 },
+      operationId,
+      startedMs,
+      brokerIds: [13, 14],
+      leavingBrokerIds: [13, 14],
+      rateBytesPerSecond: 1000,
+      maxMovesPerBroker: 2,
+      finishedMoves: 1,
+      blockedCount: 0,
     });
     expect(moving.status.moves.map(({ to }) => to.toSorted())).toEqual(times(2, [11, 12, 15]));
     moving.catchUp();

@@ -111,7 +111,9 @@ test("a partition has at most 64 replicas, and 128 during reassignments", () => 
   for (const id of ids.slice(1)) stream.call("brokerRegistration", registration(cluster, id));
   const placed = { name: "placed", numPartitions: 1, replicationFactor: 65 };
   const assigned = (count: number) => ({
-    ...{ name: `assigned-${count}`, numPartitions: -1, replicationFactor: -1 },
+    name: `assigned-${count}`,
+    numPartitions: -1,
+    replicationFactor: -1,
     assignments: [{ partitionIndex: 0, brokerIds: ids.slice(0, count) }],
   });
   const { topics } = stream.call("createTopics", { topics: [placed, assigned(65), assigned(64)] });

@@ -255,8 +255,12 @@ test("a write is not retried after its stored response may have expired", async 
 
 test("a long poll does not probe for a new leader, and is given up when another call has found one", async () => {
   const poll: ApiRequest = {
-    ...{ kind: "log", sender: null, form: "records" },
-    ...{ fromOffset: 0, maxRecords: 1, maxWaitMs: 10_000 },
+    kind: "log",
+    sender: null,
+    form: "records",
+    fromOffset: 0,
+    maxRecords: 1,
+    maxWaitMs: 10_000,
   };
   const leader = leaderOf({ 1: silent, 2: knows(3, 4), 3: leads });
   memory.leaderId = 1;

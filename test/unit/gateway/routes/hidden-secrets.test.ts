@@ -50,8 +50,12 @@ test("the log hides the values of sensitive broker configs", async () => {
 test("the log hides the salt and the keys of SCRAM credentials", async () => {
   expect(await recordsOf("USER_SCRAM_CREDENTIAL_RECORD")).toEqual([
     {
-      ...{ name: "alice", mechanism: 1, iterations: 8192 },
-      ...{ salt: HIDDEN, storedKey: HIDDEN, serverKey: HIDDEN },
+      name: "alice",
+      mechanism: 1,
+      iterations: 8192,
+      salt: HIDDEN,
+      storedKey: HIDDEN,
+      serverKey: HIDDEN,
     },
   ]);
 });
@@ -71,8 +75,10 @@ test("the log hides the hashes of access tokens", async () => {
 test("the log hides stored responses except their principal", async () => {
   const answers = await recordsOf("REMEMBERED_ANSWER_RECORD");
   expect(answers.find(({ key }) => key === "mine")).toMatchObject({
-    ...{ principal: "User:admin", apiKey: 19 },
-    ...{ fingerprint: HIDDEN, answer: HIDDEN },
+    principal: "User:admin",
+    apiKey: 19,
+    fingerprint: HIDDEN,
+    answer: HIDDEN,
   });
 });
 

@@ -70,8 +70,18 @@ test("the image has a line for every resource between IMAGE and END", async () =
   expect(lines.at(-1)).toEqual({ type: "END", items: lines.length - 2 });
   const counts = Object.entries(Object.groupBy(lines, ({ type }) => String(type)));
   expect(Object.fromEntries(counts.map(([type, found]) => [type, found?.length]))).toEqual({
-    ...{ IMAGE: 1, FEATURE: 3, CONTROLLER: 3, BROKER: 1, TOPIC: 2, PARTITION: 4, CONFIG: 2 },
-    ...{ CLIENT_QUOTA: 1, SCRAM_CREDENTIAL: 1, ACL: 1, PRODUCER_IDS: 1, END: 1 },
+    IMAGE: 1,
+    FEATURE: 3,
+    CONTROLLER: 3,
+    BROKER: 1,
+    TOPIC: 2,
+    PARTITION: 4,
+    CONFIG: 2,
+    CLIENT_QUOTA: 1,
+    SCRAM_CREDENTIAL: 1,
+    ACL: 1,
+    PRODUCER_IDS: 1,
+    END: 1,
   });
   expect(lines).toContainEqual({
     type: "CONFIG",
