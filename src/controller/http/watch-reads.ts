@@ -132,12 +132,12 @@ export class WatchReads {
       owner: ownerOf(read.caller),
       onOverload: timingOut(metrics, read.caller, read.reply),
       describesQuorum: false,
-      run: () => void this.#schedule(read, position),
+      run: () => this.#schedule(read, position),
       onFailed: read.reply,
     });
   }
 
-  #schedule(read: Read, position: WatchPosition | null): void {
+  #schedule(read: Read, position: WatchPosition | null): undefined {
     const { scheduler, metrics } = this.#parts;
     const { caller, request, reply } = read;
     scheduler.schedule({

@@ -5,13 +5,13 @@
 
 import * as v from "valibot";
 import { ErrorCode } from "../../base/error-code.ts";
-import { COMMANDS } from "../../base/operator-commands.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import { int32, withWhat } from "../../limits/call-input.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import { type Decision, responseOnly } from "../model/decision.ts";
 import type { BrokerMaintenance, BrokerState, MetadataView } from "../model/metadata-view.ts";
+import { COMMANDS } from "../model/operator-commands.ts";
 import {
   absentBrokers,
   type BrokerFindings,

@@ -1,7 +1,6 @@
 /** The requests of an operator: start, pause, resume and cancel an operation, change its rate, and recommission brokers. */
 
 import { ErrorCode } from "../../base/error-code.ts";
-import { COMMANDS } from "../../base/operator-commands.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
@@ -14,6 +13,7 @@ import {
   operationRecord,
   type Target,
 } from "../model/operation-state.ts";
+import { COMMANDS } from "../model/operator-commands.ts";
 import type { PolicyGuard } from "../model/topic-policy.ts";
 import { brokersText } from "../partitions/obstacles.ts";
 import { checkGoal, namingPartition } from "../planning/check-goal.ts";

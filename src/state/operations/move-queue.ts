@@ -1,12 +1,12 @@
 /** The planned moves of an operation that have not started. They exist only in the memory of the active controller. */
 
 import { ErrorCode } from "../../base/error-code.ts";
-import { COMMANDS } from "../../base/operator-commands.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import { ZERO_UUID } from "../../base/uuid.ts";
 import { type MetadataView, NO_LEADER } from "../model/metadata-view.ts";
 import type { Blocker, OperationState } from "../model/operation-state.ts";
+import { COMMANDS } from "../model/operator-commands.ts";
 import { configuredMinIsr, MinIsr } from "../partitions/min-isr.ts";
 import { lagReasons, leaderlessReason } from "../partitions/obstacles.ts";
 import { PartitionRefusal } from "../planning/check-goal.ts";

@@ -1,6 +1,5 @@
 /** Divides a planned move into steps that add at most one replica, and decides whether the next step can start. */
 
-import { COMMANDS } from "../../base/operator-commands.ts";
 import {
   type MetadataView,
   NO_LEADER,
@@ -8,6 +7,7 @@ import {
   type PartitionState,
 } from "../model/metadata-view.ts";
 import type { ActiveMove } from "../model/operation-state.ts";
+import { COMMANDS } from "../model/operator-commands.ts";
 import { configuredMinIsr } from "../partitions/min-isr.ts";
 import {
   destinationObstacle,

@@ -1,9 +1,9 @@
 /** Describes the operation for operators: its progress, its active moves, and what keeps it from ending. */
 
-import { COMMANDS } from "../../base/operator-commands.ts";
 import type { MetadataView, PartitionState } from "../model/metadata-view.ts";
 import { NO_LEADER } from "../model/metadata-view.ts";
 import type { ActiveMove, OperationState } from "../model/operation-state.ts";
+import { COMMANDS } from "../model/operator-commands.ts";
 import { configuredMinIsr } from "../partitions/min-isr.ts";
 import { leaderlessReason, offlineReason } from "../partitions/obstacles.ts";
 import { canRevert } from "./decide-operation-progress.ts";

@@ -1,10 +1,10 @@
 /** The goal of an operation, and the operation as the cause of a batch. */
 
-import { OPTIONS } from "../../base/operator-commands.ts";
 import type { BatchCause } from "../../protocol/batch-cause.ts";
 import type { NewRecord } from "../../protocol/metadata-record.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import type { OperationState } from "../model/operation-state.ts";
+import { OPTIONS } from "../model/operator-commands.ts";
 import type { Goal } from "../planning/plan.ts";
 
 /** An entry of the JSON file of `kafka-reassign-partitions.sh`. */

@@ -2,7 +2,6 @@
 
 import * as v from "valibot";
 import { ErrorCode } from "../../base/error-code.ts";
-import { OPTIONS } from "../../base/operator-commands.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import { int32, listOf, natural, shortText } from "../../limits/call-input.ts";
@@ -14,6 +13,7 @@ import {
   type PartitionAt,
   type PartitionState,
 } from "../model/metadata-view.ts";
+import { OPTIONS } from "../model/operator-commands.ts";
 import { isEmptied, leftIsrEpoch, ranked } from "../model/survivors.ts";
 import type { PolicyGuard } from "../model/topic-policy.ts";
 import { findPartition, NOT_NEEDED } from "./decide-elect-leaders.ts";

@@ -3,9 +3,9 @@
  * share these sentences. They name no topic, because the reader may lack the permission to describe it.
  */
 
-import { COMMANDS, OPTIONS } from "../../base/operator-commands.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import { isInMaintenance, type MetadataView, type PartitionState } from "../model/metadata-view.ts";
+import { COMMANDS, OPTIONS } from "../model/operator-commands.ts";
 import { isActive } from "./leader-election.ts";
 import { hasUncordonedDirs } from "./placement.ts";
 import { diskProblemOf, leaderCandidates } from "./replica-problems.ts";

@@ -4,7 +4,6 @@
  */
 
 import { ErrorCode } from "../../base/error-code.ts";
-import { COMMANDS, OPTIONS } from "../../base/operator-commands.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import { effectiveTopicConfig } from "../configs/effective-config.ts";
@@ -15,6 +14,7 @@ import {
   type PartitionPosition,
 } from "../model/metadata-view.ts";
 import { isExtendable } from "../model/operation-state.ts";
+import { COMMANDS, OPTIONS } from "../model/operator-commands.ts";
 import { searchIncompleteIsrs } from "../partitions/min-isr.ts";
 import { brokersText, destinationObstacles } from "../partitions/obstacles.ts";
 import { MAX_REPLICATION_FACTOR } from "../partitions/placement.ts";

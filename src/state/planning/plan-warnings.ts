@@ -1,8 +1,8 @@
 /** What an operator should know before executing a plan. The sentences name no topics, which the reader may not be allowed to see. */
 
-import { COMMANDS, OPTIONS } from "../../base/operator-commands.ts";
 import { SeededSet } from "../../base/seeded-keys.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
+import { COMMANDS, OPTIONS } from "../model/operator-commands.ts";
 import { brokersText, destinationObstacles } from "../partitions/obstacles.ts";
 import type { Layout } from "./layout.ts";
 import { canReceiveReplicas } from "./rack-spread.ts";

@@ -1,9 +1,9 @@
 /** The harm that moves can do. An operation needs the operator's acceptance of each risk. */
 
 import { ErrorCode } from "../../base/error-code.ts";
-import { OPTIONS } from "../../base/operator-commands.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
+import { OPTIONS } from "../model/operator-commands.ts";
 import { MinIsr } from "../partitions/min-isr.ts";
 import { MAX_LISTED_PARTITIONS, type Move, type Risk, type RiskName } from "./plan.ts";
 import { RackRule } from "./rack-spread.ts";

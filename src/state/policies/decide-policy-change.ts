@@ -2,7 +2,6 @@
 
 import * as v from "valibot";
 import { ErrorCode } from "../../base/error-code.ts";
-import { COMMANDS } from "../../base/operator-commands.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
@@ -12,6 +11,7 @@ import { alterationRefusal } from "../configs/config-alteration.ts";
 import { configRecord } from "../configs/config-records.ts";
 import { type Decision, responseOnly } from "../model/decision.ts";
 import { ConfigResource, type MetadataView, type TopicState } from "../model/metadata-view.ts";
+import { COMMANDS } from "../model/operator-commands.ts";
 import { PATTERN_TYPES, POLICY_ACTIONS, type TopicPolicy } from "../model/topic-policy.ts";
 import { ConfigValues } from "./config-values.ts";
 import {

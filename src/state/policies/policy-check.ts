@@ -1,12 +1,12 @@
 /** Applies the policies to the changes of one request, and collects the violations for the log. */
 
 import { ErrorCode } from "../../base/error-code.ts";
-import { COMMANDS } from "../../base/operator-commands.ts";
 import { Refusal } from "../../base/refusal.ts";
 import { SeededMap } from "../../base/seeded-keys.ts";
 import { countSteps, type Steps } from "../../base/steps.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import { ConfigResource, type MetadataView } from "../model/metadata-view.ts";
+import { COMMANDS } from "../model/operator-commands.ts";
 import type {
   ChangedConfig,
   ChangedResource,

@@ -139,8 +139,8 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/controller/health/recovery-rules.ts",
-        find: "return { ...known, leaderEpoch: leader.epoch, leaderId: leader.id };",
-        replace: "return known;",
+        find: "floor: leader.logEnd, leaderEpoch: leader.epoch, leaderId: leader.id }",
+        replace: "floor: leader.logEnd }",
       },
     ],
   },

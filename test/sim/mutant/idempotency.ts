@@ -57,9 +57,8 @@ export const IDEMPOTENCY_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: IDEMPOTENT_CHANGES,
-        find: "const at = { offset, epoch: epoch ?? scope.metadata.log.epochAt(offset) };",
-        replace:
-          "const at = { offset: scope.metadata.log.endOffset - 1, epoch: scope.metadata.epoch };",
+        find: "offset,\n    epoch: epoch ?? scope.metadata.log.epochAt(offset),",
+        replace: "offset: scope.metadata.log.endOffset - 1, epoch: scope.metadata.epoch,",
       },
     ],
   },

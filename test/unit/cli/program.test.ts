@@ -10,7 +10,7 @@ import { examplesOf } from "../../../cli/help/help.ts";
 import { EXAMPLES, OWN_STATUSES, TASKS } from "../../../cli/help/tasks.ts";
 import { createProgram } from "../../../cli/program.ts";
 import { QuorateError } from "../../../client/http/quorate-error.ts";
-import * as recommended from "../../../src/base/operator-commands.ts";
+import * as recommended from "../../../src/state/model/operator-commands.ts";
 import { COMMAND_REFERENCE, commandReference } from "../../../tools/command-reference.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
@@ -51,16 +51,17 @@ const RECOMMENDED = Object.values(recommended.COMMANDS).map((one) =>
 
 test.each(RECOMMENDED)("a message recommends a command that exists: %s", (line) => {
   const command = COMMANDS.find((one) => `${line} `.startsWith(`${fullNameOf(one)} `));
+  expect(command).toBeDefined();
   const used = line.match(/--[a-z-]+/g) ?? [];
   expect(command?.options.map(({ long }) => long)).toEqual(expect.arrayContaining(used));
 });
 
-test("no message of the state machine spells a command itself", () => {
+test("only one file of the state machine spells commands", () => {
   const isSpelled = (line: string) => !/^\s*(\/\/|\/?\*)/.test(line) && line.includes("`quorate ");
   const files = globSync("src/state/**/*.ts", { cwd: ROOT }).filter((file) =>
     readFileSync(join(ROOT, file), "utf8").split("\n").some(isSpelled),
   );
-  expect(files).toEqual([]);
+  expect(files).toEqual(["src/state/model/operator-commands.ts"]);
 });
 
 test("no command has an option that an option of the program would hide", () => {
