@@ -102,7 +102,8 @@ export function checkListeners({ partitions }: Facts): Outcome {
   if (partitions instanceof Missing) return notChecked(partitions.reason);
   const idsWith = (value: boolean): number[] =>
     partitions.brokers.flatMap((one) => (one.can_check_listeners === value ? one.broker_id : []));
-  const [checked, unchecked] = [idsWith(true), idsWith(false)];
+  const checked = idsWith(true);
+  const unchecked = idsWith(false);
   if (checked.length + unchecked.length === 0)
     return notApplicable("no active broker has a Kafka connection, or early fencing is off");
   const brokers = `${unchecked.length === 1 ? "broker" : "brokers"} ${unchecked.join(", ")}`;

@@ -149,8 +149,13 @@ export class ApacheLeader {
       for (const read of reads) read.onEnd(notControllerReply(replica));
       return;
     }
-    const times = { epoch: replica.epoch, deadlineMs: nowMs + TIMEOUT_MS };
-    const round: Round = { reads, ...times, leading: null, isDescriptionDenied: false };
+    const round: Round = {
+      reads,
+      epoch: replica.epoch,
+      deadlineMs: nowMs + TIMEOUT_MS,
+      leading: null,
+      isDescriptionDenied: false,
+    };
     this.#rounds.push(round);
     if (!reads.some(({ describes }) => describes)) {
       this.#askPosition(round);

@@ -112,14 +112,18 @@ export class Following {
   quorum(): QuorumDescription {
     const { replica, metadata, elections } = this.#parts;
     const { leaderId, epoch: leaderEpoch, highWatermark } = replica;
-    const unknown = { leaderId, leaderEpoch, highWatermark, voters: [], observers: [] };
+    const described = this.#described?.quorum ?? {
+      leaderId,
+      leaderEpoch,
+      highWatermark,
+      voters: [],
+      observers: [],
+      endpoints: [],
+      bootstrapEndpoints: [],
+      hasCommittedVoters: false,
+    };
     return {
-      ...(this.#described?.quorum ?? {
-        ...unknown,
-        endpoints: [],
-        bootstrapEndpoints: [],
-        hasCommittedVoters: false,
-      }),
+      ...described,
       elections: elections.upTo(highWatermark, metadata.log),
       // The follower sees only when it has found the leader, not when and why that was elected.
       lastLeaderChange: null,

@@ -51,7 +51,9 @@ export const snapshotCalls = {
     servedBy: "reader",
     hasLargeReply: true,
     execute(parts: SnapshotParts, request, reply: Send<SnapshotReply>) {
-      const run = (nowMs: number) => void reply(executeSnapshotCall(parts, request, nowMs));
+      const run = (nowMs: number): undefined => {
+        reply(executeSnapshotCall(parts, request, nowMs));
+      };
       parts.scheduler.schedule({ lane: "read", owner: ownerOfIdentity(request.sender), run });
     },
   }),

@@ -100,7 +100,8 @@ export class CachedTable {
     }
     const [unknown] = this.#absent.outside(range);
     if (unknown === undefined || limit <= 0) return [];
-    const [start, end] = [unknown.start, range.end];
+    const { start } = unknown;
+    const { end } = range;
     // Each change of an index scans for the first list from its page on.
     const known = limit === 1 ? this.#recent.get(start) : undefined;
     if (known !== undefined) return [known];
