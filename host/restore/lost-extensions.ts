@@ -70,6 +70,7 @@ export function keepGapsAndNameLosses(
   });
   const { path } = earlier.used;
   const principals = [...earlier.replayed.view.accessTokens()]
+    .filter((token) => typeof token !== "string")
     .filter(({ tokenId }) => view.accessToken(tokenId) === null)
     .map(({ principal }) => principal);
   if (principals.length > 0)

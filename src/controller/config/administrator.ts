@@ -58,7 +58,8 @@ export function* hasAdministratorToken(
   exceptId: string | null,
 ): Steps<boolean> {
   for (const token of view.accessTokens()) {
-    if (token.tokenId !== exceptId && isPermanentAdministratorToken(cluster, token)) return true;
+    const isOther = typeof token !== "string" && token.tokenId !== exceptId;
+    if (isOther && isPermanentAdministratorToken(cluster, token)) return true;
     yield;
   }
   return false;

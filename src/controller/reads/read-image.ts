@@ -126,11 +126,13 @@ function* selectedTopics(
   const last = after === null ? undefined : partitionPosition(after);
   const from = last && { ...last, partitionIndex: last.partitionIndex + 1 };
   let topic = last === undefined ? null : view.topicById(last.topicId);
-  for (const { topicId, partitionIndex: index, partition } of candidates(view, filter, from)) {
-    if (filter.brokerId !== null && !partition.replicas.includes(filter.brokerId)) {
+  const { brokerId } = filter;
+  for (const at of candidates(view, filter, from)) {
+    if (!("partition" in at) || (brokerId !== null && !at.partition.replicas.includes(brokerId))) {
       yield null;
       continue;
     }
+    const { topicId, partitionIndex: index, partition } = at;
     const header: ImageItem[] = [];
     if (topic?.topicId !== topicId) {
       topic = view.topicById(topicId);
@@ -147,8 +149,8 @@ function* candidates(
   view: MetadataView,
   { brokerId, topics: names }: WatchFilter,
   from: PartitionPosition | undefined,
-): Iterable<PartitionAt> {
-  if (names === null) return yield* view.partitionsOfBroker(brokerId ?? -1, from);
+): Iterable<PartitionAt | PartitionPosition> {
+  if (names === null) return yield* view.searchBroker(brokerId ?? -1, from);
   const named = [...new Set(names)].flatMap((name) => view.topicByName(name) ?? []);
   const first = from === undefined ? 0 : named.findIndex((one) => one.topicId === from.topicId);
   if (first === -1) throw new InvalidPositionError();
@@ -257,13 +259,18 @@ export function listedToken(token: DelegationTokenState): ListedDelegationToken 
   };
 }
 
-function* delegationTokens(view: MetadataView, after: string | null): Iterable<PositionedItem> {
+function* delegationTokens(
+  view: MetadataView,
+  after: string | null,
+): Iterable<PositionedItem | null> {
   const afterId = after === null ? undefined : new PositionReader(after).text();
   for (const token of view.delegationTokens(afterId)) {
-    yield {
-      item: { kind: "delegation-token", token: listedToken(token) },
-      position: [token.tokenId],
-    };
+    yield typeof token === "string"
+      ? null
+      : {
+          item: { kind: "delegation-token", token: listedToken(token) },
+          position: [token.tokenId],
+        };
   }
 }
 

@@ -71,7 +71,7 @@ export const listReads = {
       const visibility = yield* topicVisibility(context, AclOperation.DESCRIBE);
       const mayDescribeCluster = context.caller.authorize(describeCluster(), { quiet: true });
       const from = page.after === null ? null : partitionPosition(page.after);
-      const partitions = view.partitionsOfBroker(brokerId, from ?? undefined);
+      const partitions = view.searchBroker(brokerId, from ?? undefined);
       const matches = ({ partition }: PartitionAt) => partition.replicas.includes(brokerId);
       const selection = { limit: page.limit, matches, visibility };
       return {
@@ -208,7 +208,7 @@ function* afterPosition(
       from !== null &&
       (at.topicId < from.topicId ||
         (at.topicId === from.topicId && at.partitionIndex <= from.partitionIndex));
-    if (!isBefore) yield "partition" in at ? at : null;
+    yield !isBefore && "partition" in at ? at : null;
   }
 }
 

@@ -102,8 +102,8 @@ function* checking(
   findings: BrokerFindings,
 ): Steps<Refusal | null> {
   const check = new StopCheck(view, [brokerId], otherBrokersOf(absentBrokers(view, findings)));
-  for (const at of view.partitionsOfBroker(brokerId)) {
-    check.examine(at);
+  for (const at of view.searchBroker(brokerId)) {
+    if ("partition" in at) check.examine(at);
     yield;
   }
   const { counts } = check;

@@ -112,7 +112,7 @@ export class MaintenanceProgress {
     leaderIds: readonly number[],
   ): PartitionStep {
     const rules = new TopicRuleCache(view);
-    const partitions = view.partitionsOfBroker(brokerId, from);
+    const partitions = view.searchBroker(brokerId, from);
     return partitionStep(partitions, { budget: this.#budget }, (at) => {
       const { topicId, partitionIndex, partition } = at;
       if (!leaderIds.includes(partition.leader)) return null;
@@ -130,10 +130,11 @@ export class MaintenanceProgress {
     const isRunning = this.#awaitHeartbeats(view, pass, [broker]) === "complete";
     if (!isRunning || !isActive(view, broker.brokerId)) return "waiting";
     let isFirst = true;
-    for (const at of view.partitionsOfBroker(broker.brokerId, pass.from ?? undefined)) {
+    for (const at of view.searchBroker(broker.brokerId, pass.from ?? undefined)) {
       pass.from = at;
-      if (isCatchingUp(at.partition, broker.brokerId)) return "waiting";
-      if (this.#budget.isSpent && !isFirst) return [];
+      const isFound = "partition" in at;
+      if (isFound && isCatchingUp(at.partition, broker.brokerId)) return "waiting";
+      if (this.#budget.isSpent && !(isFound && isFirst)) return [];
       this.#budget.spend(WorkCost.PARTITION);
       isFirst = false;
     }

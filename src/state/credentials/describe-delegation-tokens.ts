@@ -41,6 +41,7 @@ export function* describeDelegationTokens(
   const tokens: Described[] = [];
   for (const token of view.delegationTokens()) {
     yield;
+    if (typeof token === "string") continue;
     const parties = [token.owner, ...token.renewers];
     if (requestedOwners !== null && !parties.some((principal) => requestedOwners.has(principal)))
       continue;

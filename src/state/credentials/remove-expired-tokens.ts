@@ -5,6 +5,8 @@ import type { TaskStep } from "../model/decision.ts";
 
 /** Tokens read in one step, which takes about the work budget of an event. */
 const MAX_EXAMINED = 1000;
+/** A window of the table, whose tokens may all be deleted, counts as this many. */
+const EXAMINED_PER_WINDOW = 500;
 
 export interface ExpiryStep extends TaskStep {
   /** With `again`: the next step continues after this token. */
@@ -13,17 +15,18 @@ export interface ExpiryStep extends TaskStep {
 
 /** Returns the records that remove the expired ones among the first tokens; null when there is nothing to do or to continue. */
 export function removeExpiredTokens<T extends { readonly tokenId: string }>(
-  tokens: Iterable<T>,
+  tokens: Iterable<T | string>,
   isExpired: (token: T) => boolean,
   toRemoveRecord: (tokenId: string) => NewRecord,
 ): ExpiryStep | null {
   const records: NewRecord[] = [];
   let examined = 0;
   for (const token of tokens) {
-    if (isExpired(token)) records.push(toRemoveRecord(token.tokenId));
-    examined += 1;
-    if (examined === MAX_EXAMINED)
-      return { records, atomic: false, again: true, afterId: token.tokenId };
+    const isPassed = typeof token === "string";
+    const tokenId = isPassed ? token : token.tokenId;
+    if (!isPassed && isExpired(token)) records.push(toRemoveRecord(tokenId));
+    examined += isPassed ? EXAMINED_PER_WINDOW : 1;
+    if (examined >= MAX_EXAMINED) return { records, atomic: false, again: true, afterId: tokenId };
   }
   return records.length === 0 ? null : { records, atomic: false, again: false };
 }

@@ -46,8 +46,11 @@ export class TokenHmacs {
     if (this.#loaded === view.cached(TOKENS)) return;
     const ids = new Map<string, string>();
     const hmacs = new Map<string, Uint8Array>();
-    for (const { tokenId } of view.delegationTokens()) {
-      yield* countSteps(this.#hmacs.has(tokenId) ? 1 : STEPS_PER_HMAC);
+    for (const token of view.delegationTokens()) {
+      yield;
+      if (typeof token === "string") continue;
+      const { tokenId } = token;
+      if (!this.#hmacs.has(tokenId)) yield* countSteps(STEPS_PER_HMAC - 1);
       const known = this.of(tokenId);
       ids.set(bytesToHex(known), tokenId);
       hmacs.set(tokenId, known);

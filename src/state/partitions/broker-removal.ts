@@ -61,7 +61,7 @@ export function removalStep(
   for (let pass = position.pass; pass < passes.length; pass++) {
     if (pass > position.pass && budget.isSpent) return { records, next: { pass, from }, hasSpared };
     const matches = passes[pass];
-    const step = partitionStep(view.partitionsOfBroker(brokerId, from), { budget }, (at) => {
+    const step = partitionStep(view.searchBroker(brokerId, from), { budget }, (at) => {
       if (matches?.(at.partition) !== true) return null;
       const isSpared =
         removal.kind === "replaceable" && !hasOtherLeader(view, at.partition, brokerId);
@@ -109,8 +109,8 @@ export function mayLeadPartitions(
   brokerId: number,
   budget: WorkBudget,
 ): boolean {
-  for (const { partition } of view.partitionsOfBroker(brokerId)) {
-    if (partition.leader === brokerId || budget.isSpent) return true;
+  for (const at of view.searchBroker(brokerId)) {
+    if (("partition" in at && at.partition.leader === brokerId) || budget.isSpent) return true;
   }
   return false;
 }

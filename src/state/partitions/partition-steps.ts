@@ -50,8 +50,9 @@ interface StepLimits {
 }
 
 /**
- * Calls `recordOf` for partitions until the budget is spent, at least once. The records are in the order of an Apache
- * controller, which sorts the topics of one event by their hash codes.
+ * Calls `recordOf` for the results of a search of the newest state until the budget is spent. Each
+ * step passes at least one partition or one window of deleted lists. The records are in the order
+ * of an Apache controller, which sorts the topics of one event by their hash codes.
  */
 export function partitionStep(
   partitions: Iterable<PartitionAt | PartitionPosition>,
@@ -61,9 +62,11 @@ export function partitionStep(
   const records = new RecordsByTopic();
   let isFirst = true;
   for (const at of partitions) {
-    // A step that began at a bare position would pass over the same deleted lists again, and might never get further.
-    if (!("partition" in at)) continue;
     const isFull = records.size >= maxRecords || budget.isSpentAfter(records.size * APPEND_COST);
+    if (!("partition" in at)) {
+      if (isFull) return { records: records.inOrder(), next: at };
+      continue;
+    }
     if (isFull && !isFirst) {
       return { records: records.inOrder(), next: at };
     }
@@ -103,7 +106,7 @@ export function* searchPartitions(
   // The indexes of several brokers lead to the same pages, so one pass over all topics costs less.
   const onlyId = brokerIds?.length === 1 ? brokerIds[0] : undefined;
   if (onlyId !== undefined) {
-    yield* view.partitionsOfBroker(onlyId, from);
+    for (const at of view.searchBroker(onlyId, from)) yield "partition" in at ? at : null;
     return;
   }
   const begun = from && view.topicById(from.topicId);

@@ -57,12 +57,14 @@ export function leaderCandidates(
   }));
 }
 
-/** The emptied replicas of the first partition that awaits a survivor. Without running brokers nothing is awaited. */
+/**
+ * The emptied replicas of the first partition that awaits a survivor. Without running brokers
+ * nothing is awaited. A long search ends early without a result, and the next one gets further.
+ */
 export function firstBlockingReplicas(view: MetadataView): { brokerId: number }[] {
   if (view.markedCounts().offlinePartitions === 0 || !electsSurvivors(view.node)) return [];
   if (view.brokers().every(({ fenced }) => fenced)) return [];
-  for (const at of view.searchMarked("awaiting-survivor")) {
-    if ("partition" in at) return at.partition.history?.filter((one) => one.isEmptied) ?? [];
-  }
-  return [];
+  const [first] = view.searchMarked("awaiting-survivor");
+  if (first === undefined || !("partition" in first)) return [];
+  return first.partition.history?.filter((one) => one.isEmptied) ?? [];
 }

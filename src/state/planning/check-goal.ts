@@ -65,6 +65,14 @@ export function* checkGoal(
   return new Refusal(ErrorCode.INVALID_REQUEST, `No broker can take replicas. ${reasons}`);
 }
 
+function* hasPartitions(view: MetadataView, brokerId: number): Steps<boolean> {
+  for (const at of view.searchBroker(brokerId)) {
+    if ("partition" in at) return true;
+    yield;
+  }
+  return false;
+}
+
 function* checkBrokers(view: MetadataView, { goal, leavingIds }: GoalRules): Steps<Refusal | null> {
   if (goal.kind === "decommission" && leavingIds.size === 0) {
     return new Refusal(ErrorCode.INVALID_REQUEST, "Name at least one broker to decommission.");
@@ -74,9 +82,9 @@ function* checkBrokers(view: MetadataView, { goal, leavingIds }: GoalRules): Ste
   for (const brokerId of leavingIds) {
     yield;
     if (view.broker(brokerId) !== null || involved.includes(brokerId)) continue;
-    const [first] = view.partitionsOfBroker(brokerId);
+    if (yield* hasPartitions(view, brokerId)) continue;
     const message = `Broker ${brokerId} is not registered and has no replicas.`;
-    if (first === undefined) return new Refusal(ErrorCode.BROKER_ID_NOT_REGISTERED, message);
+    return new Refusal(ErrorCode.BROKER_ID_NOT_REGISTERED, message);
   }
   for (const brokerId of goal.toBrokerIds ?? []) {
     yield;
@@ -161,8 +169,8 @@ function* affectedPartitions(view: MetadataView, rules: GoalRules): Iterable<Par
   }
   for (const brokerId of rules.leavingIds) {
     yield null;
-    for (const at of view.partitionsOfBroker(brokerId))
-      yield firstLeaving(at) === brokerId ? at : null;
+    for (const at of view.searchBroker(brokerId))
+      yield "partition" in at && firstLeaving(at) === brokerId ? at : null;
   }
 }
 

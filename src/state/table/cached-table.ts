@@ -4,7 +4,7 @@ import { BoundedCache } from "../../base/bounded-cache.ts";
 import { withoutSlab } from "../../base/byte-slab.ts";
 import { AbsentKeyCache } from "./absent-key-cache.ts";
 import type { RowVersion } from "./row-buffer.ts";
-import { KEYS_END, type KeyRange, type RowKey } from "./rows/row-key.ts";
+import { KEYS_END, type KeyRange, onlyKey, type RowKey } from "./rows/row-key.ts";
 import type { Row, VersionedStore } from "./versioned-store.ts";
 
 /** Gets a range without a live row, and the number of deleted rows that a scan has stepped over in it. */
@@ -116,6 +116,15 @@ export class CachedTable {
     const last = rows.at(-1);
     if (last !== undefined && rows.length < limit) this.#rememberAbsent(`${last.key} `, end);
     return rows;
+  }
+
+  /** The end of the first part of a range that a scan for one row reads from memory. */
+  cachedEnd(range: KeyRange, atOffset: number): RowKey {
+    if (!this.#isNewest(atOffset)) return range.start;
+    const [unknown] = this.#absent.outside(range);
+    if (unknown === undefined) return range.end;
+    const { start } = unknown;
+    return this.#recent.get(start) === undefined ? start : onlyKey(start).end;
   }
 
   lastWriteOffset(range: KeyRange, atOffset: number): number {

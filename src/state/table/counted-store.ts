@@ -1,6 +1,7 @@
 /** Counts the reads and writes of the metadata state against the work budget of the current event. */
 
 import { type WorkBudget, WorkCost } from "../../base/work-budget.ts";
+import { firstRowIn } from "./row-scans.ts";
 import { chunksFrom, isGrowing } from "./rows/growing-rows.ts";
 import { type KeyRange, KeyRanges, type RowKey } from "./rows/row-key.ts";
 import type { NewRow, Row, VersionedStore } from "./versioned-store.ts";
@@ -91,16 +92,17 @@ export class CountedStore implements VersionedStore {
   scan(range: KeyRange, atOffset: number, limit: number): Row[] {
     const before = this.#store.scannedDeletions ?? 0;
     const rows = this.#store.scan(range, atOffset, limit);
-    const deletions = (this.#store.scannedDeletions ?? 0) - before;
-    // The search for a list that has changed lately is answered from memory.
-    const isLookup = limit === 1 && this.#isBuffered(rows[0] ?? null);
-    this.#budget.spend((isLookup ? 0 : WorkCost.SCAN) + WorkCost.DELETED_ROW * deletions);
-    this.#countKey(range.start);
-    for (const row of rows) {
-      this.#countKey(row.key);
-      this.#countRead(row);
-    }
+    this.#countScan(range, limit, rows, before);
     return rows;
+  }
+
+  scanFirst(range: KeyRange, atOffset: number): Row | RowKey | null {
+    const before = this.#store.scannedDeletions ?? 0;
+    const first = firstRowIn(this.#store, range, atOffset);
+    const isWindow = typeof first === "string";
+    if (isWindow) this.#budget.spend(WorkCost.WINDOW);
+    this.#countScan(range, 1, isWindow || first === null ? [] : [first], before);
+    return first;
   }
 
   lastWriteOffset(range: KeyRange, atOffset: number): number {
@@ -137,6 +139,18 @@ export class CountedStore implements VersionedStore {
   scrub(start: RowKey): RowKey | null {
     this.#budget.spend(WorkCost.WINDOW);
     return this.#store.scrub?.(start) ?? null;
+  }
+
+  #countScan(range: KeyRange, limit: number, rows: readonly Row[], deletionsBefore: number): void {
+    const deletions = (this.#store.scannedDeletions ?? 0) - deletionsBefore;
+    // The search for a list that has changed lately is answered from memory.
+    const isLookup = limit === 1 && this.#isBuffered(rows[0] ?? null);
+    this.#budget.spend((isLookup ? 0 : WorkCost.SCAN) + WorkCost.DELETED_ROW * deletions);
+    this.#countKey(range.start);
+    for (const row of rows) {
+      this.#countKey(row.key);
+      this.#countRead(row);
+    }
   }
 
   /** A client can name a resource of 32 KB, whose escaped key has three times that size. */

@@ -5,7 +5,7 @@
 
 import { complete, countSteps, type Steps } from "../../base/steps.ts";
 import { countBelow } from "./absent-key-cache.ts";
-import { windowsOf } from "./row-scans.ts";
+import { firstRowIn, windowsOf } from "./row-scans.ts";
 import { isGrowing } from "./rows/growing-rows.ts";
 import type { RowFormat } from "./rows/row-format.ts";
 import { type KeyRange, type RowKey, rangeAfter } from "./rows/row-key.ts";
@@ -121,9 +121,13 @@ export class RowEdits {
   }
 
   /** The first key in a range that was live before this batch, or null. */
-  firstStoredKey(range: KeyRange): RowKey | null {
-    const [row] = this.#store.scan(range, this.offset, 1);
-    if (row === undefined) return null;
+  *searchingStoredKey(range: KeyRange): Steps<RowKey | null> {
+    let row = firstRowIn(this.#store, range, this.offset);
+    while (typeof row === "string") {
+      yield;
+      row = firstRowIn(this.#store, { start: row, end: range.end }, this.offset);
+    }
+    if (row === null) return null;
     this.#prefetched ??= new Map();
     this.#prefetched.set(row.key, row);
     return row.key;

@@ -1,6 +1,6 @@
 /** Scans of long ranges of rows, in pieces that bound the memory and the time of each statement. */
 
-import { type KeyRange, rangeAfter } from "./rows/row-key.ts";
+import { type KeyRange, type RowKey, rangeAfter } from "./rows/row-key.ts";
 import type { Row, VersionedStore } from "./versioned-store.ts";
 
 /** The default size of a slice; its cost is a small part of the work budget. */
@@ -20,6 +20,16 @@ export function* rowsIn(
     if (last === undefined || rows.length < rowsPerSlice) return;
     rest = rangeAfter(last.key, range);
   }
+}
+
+/** `VersionedStore.scanFirst` for any store. */
+export function firstRowIn(
+  store: VersionedStore,
+  range: KeyRange,
+  atOffset: number,
+): Row | RowKey | null {
+  if (store.scanFirst !== undefined) return store.scanFirst(range, atOffset);
+  return store.scan(range, atOffset, 1)[0] ?? null;
 }
 
 /**

@@ -57,6 +57,13 @@ export interface VersionedStore {
    */
   windowEnd?(range: { start: RowKey; end: RowKey }): RowKey;
 
+  /**
+   * Only for stores whose scans step over deleted rows: the first live row of a range, or null.
+   * After a window of deleted rows it returns the key at which the search continues. At the newest
+   * offset the store remembers that window, so a search that begins again gets further.
+   */
+  scanFirst?(range: { start: RowKey; end: RowKey }, atOffset: number): Row | RowKey | null;
+
   /** Only for stores that buffer rows: the log below `endOffset` is committed, so it will not be truncated. */
   onCommit?(endOffset: number): void;
 

@@ -168,8 +168,8 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/state/partitions/broker-removal.ts",
-        find: "partitionStep(view.partitionsOfBroker(brokerId, from), ",
-        replace: "partitionStep(view.partitionsOfBroker(-2, from), ",
+        find: "partitionStep(view.searchBroker(brokerId, from), ",
+        replace: "partitionStep(view.searchBroker(-2, from), ",
       },
     ],
   },

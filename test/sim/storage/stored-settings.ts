@@ -27,8 +27,9 @@ export function* settingsOf(view: MetadataView): Iterable<SettingChange> {
   for (const { name, mechanism, iterations, salt } of view.scramCredentials()) {
     yield { key: credentialKey(name, mechanism), value: credentialValue(iterations, salt) };
   }
-  for (const { tokenId, expirationTimestampMs } of view.delegationTokens()) {
-    yield { key: tokenKey(tokenId), value: String(expirationTimestampMs) };
+  for (const token of view.delegationTokens()) {
+    if (typeof token !== "string")
+      yield { key: tokenKey(token.tokenId), value: String(token.expirationTimestampMs) };
   }
   for (const acl of view.acls()) yield { key: aclKey(acl), value: PRESENT };
   for (const [name, level] of view.features()) {

@@ -85,6 +85,18 @@ export class WriteBehindState implements VersionedStore {
     return rows;
   }
 
+  scanFirst(range: { start: RowKey; end: RowKey }, atOffset: number): Row | RowKey | null {
+    if (this.#isInspected) return this.#disk.state.scan(range, atOffset, 1)[0] ?? null;
+    const first = this.#store.scanFirst(range, atOffset);
+    if (!this.#isOwner) return first;
+    const isWindow = typeof first === "string";
+    const searched = isWindow ? { start: range.start, end: first } : range;
+    const applied = this.#disk.state.scan(searched, this.#replayedAt(atOffset), 1);
+    const rows = isWindow || first === null ? [] : [first];
+    compareRows(applied, rows, `the first of ${searched.start} to ${searched.end} at ${atOffset}`);
+    return first;
+  }
+
   putAll(offset: number, rows: readonly NewRow[]): void {
     // A replaced instance still applies batches that it had appended before, but only in its own memory.
     if (this.#isOwner) this.#expect(offset, rows);

@@ -108,7 +108,9 @@ export function wrongIndexes(view: MetadataView, store: VersionedStore): string[
     [...sizes.keys()].map((owner) => `${owner} ${view.storedResponseBytesOf(owner)}`),
     [...sizes].map(([owner, length]) => `${owner} ${length}`),
   );
-  const delegated = [...view.delegationTokens()].map(({ owner }) => owner);
+  const delegated = [...view.delegationTokens()].flatMap((token) =>
+    typeof token === "string" ? [] : token.owner,
+  );
   compare(
     "the count of delegation tokens",
     [String(view.delegationTokenCount())],

@@ -7,6 +7,7 @@ import { WorkBudget, WorkCost } from "../../../../src/base/work-budget.ts";
 import { CountedStore } from "../../../../src/state/table/counted-store.ts";
 import { windowsOf } from "../../../../src/state/table/row-scans.ts";
 import { SqlVersionedStore } from "../../../../src/state/table/sql-versioned-store.ts";
+import type { Row } from "../../../../src/state/table/versioned-store.ts";
 import { WriteBehindStore } from "../../../../src/state/table/write-behind-store.ts";
 import { MemoryVersionedStore } from "../../../support/memory-versioned-store.ts";
 
@@ -32,6 +33,13 @@ function createStore() {
   store.putAll(0, FIRST_ROWS);
   write(1);
   return { table, store, write };
+}
+
+/** Continues `scanFirst` until it has a result. */
+function firstRow(store: WriteBehindStore, range: typeof ALL, atOffset: number): Row[] {
+  const first = store.scanFirst(range, atOffset);
+  if (typeof first === "string") return firstRow(store, { ...range, start: first }, atOffset);
+  return first === null ? [] : [first];
 }
 
 test("a second scan does not step over the deleted rows between live ones", () => {
@@ -93,7 +101,9 @@ test("scans find the rows that are written into such runs, or return with a trun
   const steps = fc.array(step, { minLength: 20, maxLength: 30 });
   fc.assert(
     fc.property(steps, (taken) => {
-      const { store, write } = createStore();
+      const { table, store, write } = createStore();
+      table.windowEnd = ({ start, end }) =>
+        FIRST_ROWS.find(({ key }, i) => i % 64 === 0 && key > start && key < end)?.key ?? end;
       const model = new MemoryVersionedStore();
       model.putAll(0, FIRST_ROWS);
       let endOffset = 1;
@@ -113,6 +123,8 @@ test("scans find the rows that are written into such runs, or return with a trun
         for (const scanned of [range, ALL]) {
           const at = endOffset - 1;
           expect(store.scan(scanned, at, limit)).toEqual(model.scan(scanned, at, limit));
+          for (const offset of [at, Math.max(at - limit, 0)])
+            expect(firstRow(store, scanned, offset)).toEqual(model.scan(scanned, offset, 1));
         }
       }
     }),

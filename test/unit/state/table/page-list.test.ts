@@ -4,15 +4,7 @@ import { expect, test } from "vitest";
 import { Prng } from "../../../../src/base/prng.ts";
 import { complete } from "../../../../src/base/steps.ts";
 import { orderedUuid, randomUuid, type Uuid } from "../../../../src/base/uuid.ts";
-import { WorkBudget } from "../../../../src/base/work-budget.ts";
-import {
-  FIRST_PARTITION,
-  type PartitionPosition,
-} from "../../../../src/state/model/metadata-view.ts";
-import { partitionStep } from "../../../../src/state/partitions/partition-steps.ts";
 import { stateDigest } from "../../../../src/state/snapshots/state-digest.ts";
-import { CountedStore } from "../../../../src/state/table/counted-store.ts";
-import { MetadataReader } from "../../../../src/state/table/metadata-reader.ts";
 import {
   MAX_LIST_BYTES,
   pagesIn,
@@ -86,27 +78,6 @@ test("an index stays exact while its lists are emptied and filled again", () => 
     for (const topicId of chosen) marked[isCleared ? "delete" : "add"](topicId);
     expect(idsOf(markedPartitions(state.view(), "elr"))).toEqual([...marked].sort());
   }
-});
-
-test("steps without any budget find the pages from the ranges of deleted lists", () => {
-  const state = stateWith(SORTED);
-  const keys = state.keys();
-  const marked = SORTED.filter((_, i) => i % 100 === 0);
-  state.apply(clearElr(""));
-  state.apply(...marked.map(setElr));
-  const budget = new WorkBudget(0);
-  const store = new CountedStore(state.store, budget);
-  store.windowEnd = ({ start, end }) => keys.find((key) => key > start && key < end) ?? end;
-  const view = new MetadataReader(store, state.endOffset);
-  const found: Uuid[] = [];
-  let from: PartitionPosition | null = FIRST_PARTITION;
-  for (let step = 0; from !== null && step < marked.length; step++) {
-    from = partitionStep(view.searchMarked("elr", from), { budget }, ({ topicId }) => {
-      found.push(topicId);
-      return null;
-    }).next;
-  }
-  expect([found, from]).toEqual([marked, null]);
 });
 
 test("appending to an earlier value of a list leaves the later one unchanged", () => {
