@@ -4,7 +4,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { WebSocket } from "ws";
 import { type ListenerRequest, SUSPICION_MS } from "../../src/state/brokers/listener-history.ts";
-import { reportText } from "../../workers/controller/websocket-connection.ts";
+import { reportText } from "../../workers/controller/connections/websocket-connection.ts";
 import { ListenerChecker } from "../network/listener-checker.ts";
 import type { LocalConnection } from "./local-connection.ts";
 

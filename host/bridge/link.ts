@@ -3,14 +3,14 @@
 
 import type { IncomingMessage } from "node:http";
 import WebSocket from "ws";
-import { WAKE, WAKE_HEADER } from "../../workers/controller/hibernation.ts";
+import { WAKE, WAKE_HEADER } from "../../workers/controller/connections/hibernation.ts";
 import {
   CHECK_PREFIX,
   CHECKS_HEADER,
   ECHO_HEADER,
   VOTERS_CHANGED,
   VOTERS_HEADER,
-} from "../../workers/controller/websocket-connection.ts";
+} from "../../workers/controller/connections/websocket-connection.ts";
 import { printable } from "../output/table.ts";
 import type { BridgeToken } from "./bridge-token.ts";
 import type { CrashWatch } from "./crash-watch.ts";

@@ -2,7 +2,7 @@
 
 import type { Socket } from "node:net";
 import type { WebSocket } from "ws";
-import { WAKE, WAKE_AFTER_MS } from "../../workers/controller/hibernation.ts";
+import { WAKE, WAKE_AFTER_MS } from "../../workers/controller/connections/hibernation.ts";
 import { RequestGate } from "./request-gate.ts";
 
 /** Each message of this size is followed by a ping. The pongs show that a long upload over a slow link makes progress. */

@@ -19,11 +19,11 @@ import {
 } from "../bindings/lifecycle.ts";
 import { placementOf } from "../bindings/placement.ts";
 import { learnVoters, type WithView } from "../bindings/voter-view.ts";
-import { findAddedControllers, listAsAdded } from "./added-controllers.ts";
-import { limitCaches } from "./isolate-memory.ts";
+import { findAddedControllers, listAsAdded } from "./parking/added-controllers.ts";
+import { limitCaches } from "./platform/isolate-memory.ts";
 import { logLine } from "./log.ts";
-import { ParkedObject } from "./parked-object.ts";
-import type { Runtime, RuntimeFactories } from "./runtime.ts";
+import { ParkedObject } from "./parking/parked-object.ts";
+import type { Runtime, RuntimeFactories } from "./runtime/runtime.ts";
 import { startRuntime } from "./start-runtime.ts";
 
 type RequestOf<K> = Extract<LifecycleRequest, { kind: K }>;

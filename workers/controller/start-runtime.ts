@@ -5,11 +5,11 @@ import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import { clusterKeyOf, type Env } from "../bindings/env.ts";
 import { localStorageOf } from "../bindings/host.ts";
 import { hostFaultsOf } from "../bindings/host-faults.ts";
-import { writeProbe } from "./durable-sql.ts";
+import { writeProbe } from "./platform/durable-sql.ts";
 import { errorText, logLine } from "./log.ts";
-import { quarantinedDamage } from "./log-quarantine.ts";
-import { ProbedRuntime } from "./probed-runtime.ts";
-import type { Runtime, RuntimeOptions } from "./runtime.ts";
+import { quarantinedDamage } from "./faults/log-quarantine.ts";
+import { ProbedRuntime } from "./runtime/probed-runtime.ts";
+import type { Runtime, RuntimeOptions } from "./runtime/runtime.ts";
 
 /**
  * A restart begins with a write. If the disk accepts none, every call to the controller fails with the error of the disk.

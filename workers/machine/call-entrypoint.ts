@@ -7,7 +7,7 @@ import type { Env } from "../bindings/env.ts";
 import { machineOf } from "../bindings/host.ts";
 import { hostFaultsOf } from "../bindings/host-faults.ts";
 import { knownQuorum } from "../bindings/known-controllers.ts";
-import { asError } from "../controller/peer-transport.ts";
+import { asError } from "../controller/peers/peer-transport.ts";
 import { decodeProcessCall, encodeReply, encodeResult } from "./gateway-codec.ts";
 import { KafkaTransport } from "./kafka-transport.ts";
 

@@ -1,7 +1,7 @@
 // Connects the controller of a machine to the others: with Kafka's protocol, through the dialer of its host.
 
 import { machineOf } from "../bindings/host.ts";
-import type { ConnectPeers } from "../controller/peer-transport.ts";
+import type { ConnectPeers } from "../controller/peers/peer-transport.ts";
 import { KafkaTransport } from "./kafka-transport.ts";
 import { RelayedCalls } from "./relayed-calls.ts";
 

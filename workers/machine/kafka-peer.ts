@@ -7,7 +7,7 @@ import type { PeerSoftware } from "../../src/controller/quorum/apache-peers.ts";
 import { clipped, type LogFields } from "../../src/controller/reporting/event-lines.ts";
 import { FIRST_BOOTSTRAP_ID } from "../../src/raft/membership/peer-endpoints.ts";
 import type { Dialer } from "../bindings/host.ts";
-import { asError, MAX_PENDING_PER_PEER } from "../controller/peer-transport.ts";
+import { asError, MAX_PENDING_PER_PEER } from "../controller/peers/peer-transport.ts";
 import { type DialRequest, isLasting, PeerFailure } from "./dial.ts";
 import { DialedConnection } from "./dialed-connection.ts";
 import { PeerChannel } from "./peer-channel.ts";

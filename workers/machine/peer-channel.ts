@@ -1,6 +1,6 @@
 // One of the connections to a peer, through all its replacements. Requests wait while it is opened.
 
-import { asError } from "../controller/peer-transport.ts";
+import { asError } from "../controller/peers/peer-transport.ts";
 import { isLasting, type PeerFailure } from "./dial.ts";
 import type { DialedConnection } from "./dialed-connection.ts";
 

@@ -7,7 +7,7 @@ import type { ApiRequest } from "../../src/controller/call-table.ts";
 import { MEMORY, SIZE } from "../../src/limits/limits.ts";
 import { encodeCallError, encodeCallResponse } from "../../src/protocol/controller-call.ts";
 import type { ControllerRpc, RelayedCall } from "../bindings/controller-rpc.ts";
-import { asError } from "../controller/peer-transport.ts";
+import { asError } from "../controller/peers/peer-transport.ts";
 import { decodeCall, encodeReply } from "./gateway-codec.ts";
 
 interface RelayedCallsOptions {

@@ -3,7 +3,7 @@
 import { WorkerEntrypoint } from "cloudflare:workers";
 import { localController } from "../bindings/controller-stub.ts";
 import type { Env, KafkaSocketProps } from "../bindings/env.ts";
-import { FRONT_ADDRESS, pipe } from "../controller/kafka-socket.ts";
+import { FRONT_ADDRESS, pipe } from "../controller/connections/kafka-socket.ts";
 
 const UNKNOWN_ADDRESS = "unknown:1";
 

@@ -3,7 +3,7 @@
 
 import type { DatabaseSync, StatementSync } from "node:sqlite";
 import type { DatabaseSpace, Row, Sql, SqlValue } from "../../../src/base/sql.ts";
-import { checkSqlLimits } from "../../../workers/controller/sql-limits.ts";
+import { checkSqlLimits } from "../../../workers/controller/platform/sql-limits.ts";
 import { loadNodeSqlite } from "./node-version.ts";
 
 const MAX_STATEMENTS = 500;

@@ -9,7 +9,7 @@ import { WebSocket } from "ws";
 import { type Bridge, startBridge } from "../../../host/bridge/bridge.ts";
 import { freePorts } from "../../../host/ports.ts";
 import { type SingleProcess, startSingleProcess } from "../../../host/workerd/single-process.ts";
-import { ECHO_HEADER } from "../../../workers/controller/websocket-connection.ts";
+import { ECHO_HEADER } from "../../../workers/controller/connections/websocket-connection.ts";
 import { call, EchoClient, eventually, frameOf } from "./echo-client.ts";
 import { workerSource } from "./echo-source.ts";
 

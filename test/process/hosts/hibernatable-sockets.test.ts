@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import { expect, test } from "vitest";
 import WebSocket from "ws";
-import { WAKE, WAKE_HEADER } from "../../../workers/controller/hibernation.ts";
+import { WAKE, WAKE_HEADER } from "../../../workers/controller/connections/hibernation.ts";
 import { deploy } from "../../support/registry-deployment.ts";
 
 test("a wake that was not asked for closes the socket, and a client that then keeps sending is disconnected", async () => {

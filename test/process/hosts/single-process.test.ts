@@ -12,7 +12,7 @@ import { type SingleProcess, startSingleProcess } from "../../../host/workerd/si
 import {
   MAX_MESSAGE_BYTES,
   MAX_SMALL_MESSAGES,
-} from "../../../workers/controller/message-limits.ts";
+} from "../../../workers/controller/connections/message-limits.ts";
 import { call, EchoClient, eventually, frameOf, TIMEOUT_MS } from "./echo-client.ts";
 import { workerSource } from "./echo-source.ts";
 

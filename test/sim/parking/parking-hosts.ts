@@ -1,4 +1,4 @@
-/** Parks and wakes controllers as their hosts do. The counterpart of workers/controller/parked-object.ts. */
+/** Parks and wakes controllers as their hosts do. The counterpart of workers/controller/parking/parked-object.ts. */
 
 import type { ParkedState } from "../../../src/controller/api/parked.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";

@@ -1,6 +1,6 @@
 /**
  * Hosts one controller as the platform does: handles events in transactions, holds outputs until earlier writes are on disk,
- * and may crash at any moment. The counterpart of workers/controller/runtime.ts, with crash points.
+ * and may crash at any moment. The counterpart of workers/controller/runtime/runtime.ts, with crash points.
  */
 
 import { inspect } from "node:util";

@@ -26,7 +26,7 @@ import {
 import { Recoveries } from "../../../host/workerd/recoveries.ts";
 import { StorageGuard } from "../../../host/workerd/storage-guard.ts";
 import type { Env } from "../../../workers/bindings/env.ts";
-import { needsQuarantine } from "../../../workers/controller/log-quarantine.ts";
+import { needsQuarantine } from "../../../workers/controller/faults/log-quarantine.ts";
 import { testFolder } from "../../support/command.ts";
 
 const CORRUPT = "database disk image is malformed: SQLITE_CORRUPT";

@@ -5,7 +5,7 @@ import {
   EventBatching,
   type Load,
   MAX_BATCH_SIZE,
-} from "../../../workers/controller/event-batching.ts";
+} from "../../../workers/controller/runtime/event-batching.ts";
 
 /** The state after a batch of `queued` requests. */
 function after(queued: number): EventBatching {

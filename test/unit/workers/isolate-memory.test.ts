@@ -10,7 +10,7 @@ import { BufferLimit } from "../../../src/limits/buffer-limit.ts";
 import { MemoryBudget } from "../../../src/limits/memory-budget.ts";
 import { type Batch, readBatch } from "../../../src/protocol/record-batch.ts";
 import { LogTail } from "../../../src/raft/storage/log-tail.ts";
-import { cacheLimit, IsolateShares } from "../../../workers/controller/isolate-memory.ts";
+import { cacheLimit, IsolateShares } from "../../../workers/controller/platform/isolate-memory.ts";
 import { dataBatch } from "../raft/lone-replica.ts";
 
 afterEach(() => observeCaches(null));

@@ -1,7 +1,7 @@
 /** A Kafka connection over TCP, on web streams in the place of workerd's socket. */
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { serveTcp } from "../../../workers/controller/kafka-socket.ts";
+import { serveTcp } from "../../../workers/controller/connections/kafka-socket.ts";
 
 const IGNORING = {
   received: async () => undefined,

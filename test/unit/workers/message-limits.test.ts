@@ -1,7 +1,7 @@
 /** The limits on what a client sends over a WebSocket. */
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { MessageLimits } from "../../../workers/controller/message-limits.ts";
+import { MessageLimits } from "../../../workers/controller/connections/message-limits.ts";
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());

@@ -1,7 +1,7 @@
 /** The size of a connection's read buffer. */
 
 import { expect, test } from "vitest";
-import { firstBuffer, nextBuffer } from "../../../workers/controller/read-buffer.ts";
+import { firstBuffer, nextBuffer } from "../../../workers/controller/connections/read-buffer.ts";
 
 test("the read buffer stays small for small requests", () => {
   const first = firstBuffer();

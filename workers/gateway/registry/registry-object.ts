@@ -16,7 +16,7 @@ import type {
 import { localController } from "../../bindings/controller-stub.ts";
 import type { Env } from "../../bindings/env.ts";
 import { realTimers, withDeadline } from "../../bindings/timers.ts";
-import { listOf } from "../../controller/added-controllers.ts";
+import { listOf } from "../../controller/parking/added-controllers.ts";
 import { errorText, logLine } from "../../controller/log.ts";
 import { decideChange } from "./decide-change.ts";
 

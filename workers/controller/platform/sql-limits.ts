@@ -1,7 +1,7 @@
 // The limits of SQLite in Durable Objects, which the local runtime does not enforce. With this check, a statement that
 // would fail in production also fails in local hosts and in the simulator.
 
-import type { SqlValue } from "../../src/base/sql.ts";
+import type { SqlValue } from "../../../src/base/sql.ts";
 
 const MAX_PARAMS = 100;
 const MAX_STATEMENT_CHARS = 99_000;

@@ -2,11 +2,11 @@
 // is a Kafka connection without requests: it has the limits of one and ends with its token, but its end says nothing about a broker.
 // Each message becomes a call like that of the gateway, which the node authenticates and authorizes.
 
-import type { RequestIdentity } from "../../src/controller/api/request-identity.ts";
-import type { ApiReply, ApiRequest } from "../../src/controller/call-table.ts";
-import { UNCOUNTED_BYTES } from "../../src/limits/buffer-limit.ts";
-import { PREFIX_BYTES } from "../../src/protocol/frame-splitter.ts";
-import { type ConnectionHandler, serveWebSocket, sourceOf } from "./kafka-socket.ts";
+import type { RequestIdentity } from "../../../src/controller/api/request-identity.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
+import { UNCOUNTED_BYTES } from "../../../src/limits/buffer-limit.ts";
+import { PREFIX_BYTES } from "../../../src/protocol/frame-splitter.ts";
+import { type ConnectionHandler, serveWebSocket, sourceOf } from "../connections/kafka-socket.ts";
 import type { Runtime } from "./runtime.ts";
 
 /** Its query has `cluster_id` and `broker_id`, which the gateway validates. */

@@ -2,13 +2,13 @@
 // many are sent: `bufferedAmount` exists in its types only. So bytes count as unsent until the client confirms them. The
 // controller sends a random text message after them, which the client can echo only when it has read that far.
 
-import { UNCOUNTED_BYTES } from "../../src/limits/buffer-limit.ts";
-import { PREFIX_BYTES } from "../../src/protocol/frame-splitter.ts";
+import { UNCOUNTED_BYTES } from "../../../src/limits/buffer-limit.ts";
+import { PREFIX_BYTES } from "../../../src/protocol/frame-splitter.ts";
 import type {
   ListenerReport,
   ListenerRequest,
   ListenerState,
-} from "../../src/state/brokers/listener-history.ts";
+} from "../../../src/state/brokers/listener-history.ts";
 import type { Connection } from "./connections.ts";
 import { WakeRequest } from "./hibernation.ts";
 import { MessageLimits } from "./message-limits.ts";

@@ -3,15 +3,15 @@
 // its own connection. Over WebSocket `message-limits.ts` applies instead. `connections.ts` limits the unsent bytes of both.
 
 import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
-import { copyOf } from "../../src/base/byte-slab.ts";
-import { concatBytes } from "../../src/base/concat-bytes.ts";
-import type { VerifiedCredentials } from "../../src/controller/api/request-identity.ts";
-import type { ConnectionSource } from "../../src/controller/kafka/kafka-connection.ts";
-import type { ListenerReport } from "../../src/state/brokers/listener-history.ts";
-import { type ConnectionHeader, readStreamHeader } from "../bindings/stream-header.ts";
+import { copyOf } from "../../../src/base/byte-slab.ts";
+import { concatBytes } from "../../../src/base/concat-bytes.ts";
+import type { VerifiedCredentials } from "../../../src/controller/api/request-identity.ts";
+import type { ConnectionSource } from "../../../src/controller/kafka/kafka-connection.ts";
+import type { ListenerReport } from "../../../src/state/brokers/listener-history.ts";
+import { type ConnectionHeader, readStreamHeader } from "../../bindings/stream-header.ts";
 import type { Connection } from "./connections.ts";
 import { type HibernatableSockets, type SocketListener, WAKE } from "./hibernation.ts";
-import { errorText } from "./log.ts";
+import { errorText } from "../log.ts";
 import { firstBuffer, nextBuffer } from "./read-buffer.ts";
 import { CHECKS_HEADER, readReport, WebSocketConnection } from "./websocket-connection.ts";
 

@@ -1,12 +1,12 @@
 // The Kafka connections of one controller, by id. Limits their number and their unsent bytes, for TCP and WebSocket alike.
 
-import type { ControllerConfig } from "../../src/controller/config/controller-config.ts";
-import { BufferLimit, UNCOUNTED_BYTES } from "../../src/limits/buffer-limit.ts";
-import { ConnectionLimit, ConnectionRank } from "../../src/limits/connection-limit.ts";
-import type { LimitName } from "../../src/limits/limit-counts.ts";
-import { CONNECTIONS } from "../../src/limits/limits.ts";
-import { type IsolateMemory, MemoryBudget } from "../../src/limits/memory-budget.ts";
-import type { ListenerRequest } from "../../src/state/brokers/listener-history.ts";
+import type { ControllerConfig } from "../../../src/controller/config/controller-config.ts";
+import { BufferLimit, UNCOUNTED_BYTES } from "../../../src/limits/buffer-limit.ts";
+import { ConnectionLimit, ConnectionRank } from "../../../src/limits/connection-limit.ts";
+import type { LimitName } from "../../../src/limits/limit-counts.ts";
+import { CONNECTIONS } from "../../../src/limits/limits.ts";
+import { type IsolateMemory, MemoryBudget } from "../../../src/limits/memory-budget.ts";
+import type { ListenerRequest } from "../../../src/state/brokers/listener-history.ts";
 import type { WakeRequest } from "./hibernation.ts";
 
 /** An open connection over TCP or WebSocket. */

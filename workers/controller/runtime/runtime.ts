@@ -2,19 +2,19 @@
 // the platform commits its storage writes as one transaction. The output gate holds the effects until these writes are on
 // disk. An exception aborts the object, which discards the writes of the turn; the object restarts from its storage.
 
-import { DamageError } from "../../src/base/damage-error.ts";
-import type { FaultReport, TimerReport } from "../../src/controller/api/faults.ts";
-import type { ParkedState } from "../../src/controller/api/parked.ts";
-import { type ApiReply, type ApiRequest, maxWaitMsOf } from "../../src/controller/call-table.ts";
+import { DamageError } from "../../../src/base/damage-error.ts";
+import type { FaultReport, TimerReport } from "../../../src/controller/api/faults.ts";
+import type { ParkedState } from "../../../src/controller/api/parked.ts";
+import { type ApiReply, type ApiRequest, maxWaitMsOf } from "../../../src/controller/call-table.ts";
 import {
   type ControllerConfig,
   controllerConfig,
-} from "../../src/controller/config/controller-config.ts";
+} from "../../../src/controller/config/controller-config.ts";
 import {
   type ConnectionSource,
   initialClient,
   initialRank,
-} from "../../src/controller/kafka/kafka-connection.ts";
+} from "../../../src/controller/kafka/kafka-connection.ts";
 import type {
   ControllerNode,
   GatewayCall,
@@ -22,32 +22,32 @@ import type {
   NodeEffect,
   NodeEvent,
   NodeFactory,
-} from "../../src/controller/node-event.ts";
-import { ConnectionRank } from "../../src/limits/connection-limit.ts";
-import type { LimitName } from "../../src/limits/limit-counts.ts";
-import type { ListenerCheck } from "../../src/state/brokers/listener-checks.ts";
-import type { ListenerReport } from "../../src/state/brokers/listener-history.ts";
-import { repliesOfCall } from "../bindings/batched-reads.ts";
-import type { RelayedCall } from "../bindings/controller-rpc.ts";
-import { controllerIdOfName } from "../bindings/controller-stub.ts";
-import { clusterField, clusterKeyOf, controllerProperties, type Env } from "../bindings/env.ts";
-import { hostOf, isCloudflare, listenerCheckerOf, localStorageOf } from "../bindings/host.ts";
-import { type HostFaults, hostFaultsOf } from "../bindings/host-faults.ts";
-import { EXPECTED_RESTART } from "../bindings/lifecycle.ts";
-import { readClock } from "../bindings/system-clock.ts";
-import { learnVoters, type VoterView, viewOf } from "../bindings/voter-view.ts";
-import { type Connection, Connections } from "./connections.ts";
-import { Deadline } from "./deadline.ts";
-import { durableSql } from "./durable-sql.ts";
+} from "../../../src/controller/node-event.ts";
+import { ConnectionRank } from "../../../src/limits/connection-limit.ts";
+import type { LimitName } from "../../../src/limits/limit-counts.ts";
+import type { ListenerCheck } from "../../../src/state/brokers/listener-checks.ts";
+import type { ListenerReport } from "../../../src/state/brokers/listener-history.ts";
+import { repliesOfCall } from "../../bindings/batched-reads.ts";
+import type { RelayedCall } from "../../bindings/controller-rpc.ts";
+import { controllerIdOfName } from "../../bindings/controller-stub.ts";
+import { clusterField, clusterKeyOf, controllerProperties, type Env } from "../../bindings/env.ts";
+import { hostOf, isCloudflare, listenerCheckerOf, localStorageOf } from "../../bindings/host.ts";
+import { type HostFaults, hostFaultsOf } from "../../bindings/host-faults.ts";
+import { EXPECTED_RESTART } from "../../bindings/lifecycle.ts";
+import { readClock } from "../../bindings/system-clock.ts";
+import { learnVoters, type VoterView, viewOf } from "../../bindings/voter-view.ts";
+import { type Connection, Connections } from "../connections/connections.ts";
+import { Deadline } from "../platform/deadline.ts";
+import { durableSql } from "../platform/durable-sql.ts";
 import { EventBatching, isUrgent, type Load, MAX_BATCH_SIZE } from "./event-batching.ts";
-import { ISOLATE_SHARES } from "./isolate-memory.ts";
-import type { ConnectionHandler } from "./kafka-socket.ts";
-import { errorText, logLine } from "./log.ts";
-import { needsQuarantine } from "./log-quarantine.ts";
-import type { ConnectPeers, PeerConnections, Resolvers } from "./peer-transport.ts";
-import { Peers } from "./peers.ts";
+import { ISOLATE_SHARES } from "../platform/isolate-memory.ts";
+import type { ConnectionHandler } from "../connections/kafka-socket.ts";
+import { errorText, logLine } from "../log.ts";
+import { needsQuarantine } from "../faults/log-quarantine.ts";
+import type { ConnectPeers, PeerConnections, Resolvers } from "../peers/peer-transport.ts";
+import { Peers } from "../peers/peers.ts";
 import { PendingCalls } from "./pending-calls.ts";
-import { MAX_DATABASE_BYTES } from "./sql-limits.ts";
+import { MAX_DATABASE_BYTES } from "../platform/sql-limits.ts";
 
 const MAX_PENDING_CALLS = 4096;
 // Lower than the total, so that gateway calls leave capacity for peers: controllers that cannot reach the leader elect

@@ -1,10 +1,10 @@
 // Divides the shares in `MEMORY` among the controllers of an isolate. On Cloudflare those of many clusters can share its 128 MB.
 
-import { assert } from "../../src/base/assert.ts";
-import { type MeasuredCache, observeCaches } from "../../src/base/cache-memory.ts";
-import { BufferLimit } from "../../src/limits/buffer-limit.ts";
-import { MEMORY } from "../../src/limits/limits.ts";
-import type { IsolateMemory, ShareName } from "../../src/limits/memory-budget.ts";
+import { assert } from "../../../src/base/assert.ts";
+import { type MeasuredCache, observeCaches } from "../../../src/base/cache-memory.ts";
+import { BufferLimit } from "../../../src/limits/buffer-limit.ts";
+import { MEMORY } from "../../../src/limits/limits.ts";
+import type { IsolateMemory, ShareName } from "../../../src/limits/memory-budget.ts";
 
 /** https://developers.cloudflare.com/workers/platform/limits/#memory */
 const ISOLATE_BYTES = 128_000_000;

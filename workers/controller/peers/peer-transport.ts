@@ -1,12 +1,12 @@
 // How a controller reaches the others. The entry point chooses the implementation: a WebSocket link to another Durable Object
-// (`workers/controller/peer-link.ts`), or Kafka connections to its advertised endpoint (`workers/machine/dial-peers.ts`).
+// (`workers/controller/peers/peer-link.ts`), or Kafka connections to its advertised endpoint (`workers/machine/dial-peers.ts`).
 
-import type { RelayedCallEffect } from "../../src/controller/api/relayed-call.ts";
-import type { PeerCall } from "../../src/controller/health/peer-messages.ts";
-import type { KnownQuorum, NodeEvent } from "../../src/controller/node-event.ts";
-import type { LogFields } from "../../src/controller/reporting/event-lines.ts";
-import type { ControllerRpc, RelayedCall } from "../bindings/controller-rpc.ts";
-import type { Env } from "../bindings/env.ts";
+import type { RelayedCallEffect } from "../../../src/controller/api/relayed-call.ts";
+import type { PeerCall } from "../../../src/controller/health/peer-messages.ts";
+import type { KnownQuorum, NodeEvent } from "../../../src/controller/node-event.ts";
+import type { LogFields } from "../../../src/controller/reporting/event-lines.ts";
+import type { ControllerRpc, RelayedCall } from "../../bindings/controller-rpc.ts";
+import type { Env } from "../../bindings/env.ts";
 
 /** Settles one request. Unlike a promise, it runs in the turn in which the response arrives. */
 export interface Resolvers<T = Uint8Array> {

@@ -1,7 +1,7 @@
 // The calls of the gateway and of peers that wait for a response of the node, by id.
 
-import { WORK } from "../../src/limits/limits.ts";
-import type { Resolvers } from "./peer-transport.ts";
+import { WORK } from "../../../src/limits/limits.ts";
+import type { Resolvers } from "../peers/peer-transport.ts";
 
 // Longer than any long poll. Without this limit, a call to which the node never responds would occupy memory forever.
 const MAX_CALL_MS = 120_000;

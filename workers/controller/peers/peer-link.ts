@@ -1,11 +1,11 @@
 // A link to one peer controller: a WebSocket for requests and responses, each prefixed with a four-byte correlation id. A
 // message costs a third of an RPC between two processes. When the link closes, all its pending requests fail.
 
-import { allocateBytes } from "../../src/base/byte-slab.ts";
-import type { PeerCall } from "../../src/controller/health/peer-messages.ts";
-import type { ControllerStub } from "../bindings/controller-rpc.ts";
-import { controllerStub } from "../bindings/controller-stub.ts";
-import type { Env } from "../bindings/env.ts";
+import { allocateBytes } from "../../../src/base/byte-slab.ts";
+import type { PeerCall } from "../../../src/controller/health/peer-messages.ts";
+import type { ControllerStub } from "../../bindings/controller-rpc.ts";
+import { controllerStub } from "../../bindings/controller-stub.ts";
+import type { Env } from "../../bindings/env.ts";
 import {
   asError,
   type ConnectPeers,

@@ -1,14 +1,14 @@
 // Adds the measurements for `quorate doctor` to the replies of a runtime. They change neither the log nor the state.
 
-import type { Measurements, ProbeReport, ProbeRequest } from "../../src/controller/api/probe.ts";
-import type { ApiReply, ApiRequest } from "../../src/controller/call-table.ts";
-import type { GatewayCall, GatewayReply } from "../../src/controller/node-event.ts";
-import type { ControllerRpc } from "../bindings/controller-rpc.ts";
-import { controllerIdOfName, localController } from "../bindings/controller-stub.ts";
-import type { Env } from "../bindings/env.ts";
-import { hostOf } from "../bindings/host.ts";
-import { realTimers, withDeadline } from "../bindings/timers.ts";
-import { writeProbe } from "./durable-sql.ts";
+import type { Measurements, ProbeReport, ProbeRequest } from "../../../src/controller/api/probe.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
+import type { GatewayCall, GatewayReply } from "../../../src/controller/node-event.ts";
+import type { ControllerRpc } from "../../bindings/controller-rpc.ts";
+import { controllerIdOfName, localController } from "../../bindings/controller-stub.ts";
+import type { Env } from "../../bindings/env.ts";
+import { hostOf } from "../../bindings/host.ts";
+import { realTimers, withDeadline } from "../../bindings/timers.ts";
+import { writeProbe } from "../platform/durable-sql.ts";
 import { Runtime, type RuntimeOptions } from "./runtime.ts";
 
 const SAMPLES = 5;

@@ -2,9 +2,9 @@
 // local host the repair waits: the host ends the process, copies the database, and passes the damage to the next process
 // (`host/workerd/storage-guard.ts`).
 
-import type { Damage } from "../../src/base/damage-error.ts";
-import type { Env } from "../bindings/env.ts";
-import { hostOf, localStorageOf } from "../bindings/host.ts";
+import type { Damage } from "../../../src/base/damage-error.ts";
+import type { Env } from "../../bindings/env.ts";
+import { hostOf, localStorageOf } from "../../bindings/host.ts";
 
 /** The damage for which the host has copied the database before it started this process; undefined without one. */
 export function quarantinedDamage(env: Env, controllerId: number): Damage | undefined {

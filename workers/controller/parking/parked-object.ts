@@ -1,17 +1,17 @@
 // The Durable Object of a controller while it is parked. It has one stored value, and no timer, alarm or socket.
 
-import type { ParkedState } from "../../src/controller/api/parked.ts";
-import type { ApiReply, ApiRequest } from "../../src/controller/call-table.ts";
-import { controllerConfig } from "../../src/controller/config/controller-config.ts";
-import type { GatewayCall } from "../../src/controller/node-event.ts";
-import { sqlStores } from "../../src/controller/node-stores.ts";
-import { ParkedController } from "../../src/controller/parking/parked-controller.ts";
-import { clusterField, controllerProperties, type Env } from "../bindings/env.ts";
-import { isCloudflare } from "../bindings/host.ts";
-import type { WithView } from "../bindings/voter-view.ts";
+import type { ParkedState } from "../../../src/controller/api/parked.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
+import { controllerConfig } from "../../../src/controller/config/controller-config.ts";
+import type { GatewayCall } from "../../../src/controller/node-event.ts";
+import { sqlStores } from "../../../src/controller/node-stores.ts";
+import { ParkedController } from "../../../src/controller/parking/parked-controller.ts";
+import { clusterField, controllerProperties, type Env } from "../../bindings/env.ts";
+import { isCloudflare } from "../../bindings/host.ts";
+import type { WithView } from "../../bindings/voter-view.ts";
 import { findAddedControllers } from "./added-controllers.ts";
-import { durableSql } from "./durable-sql.ts";
-import { logLine } from "./log.ts";
+import { durableSql } from "../platform/durable-sql.ts";
+import { logLine } from "../log.ts";
 
 const KEY = "parked";
 
