@@ -92,7 +92,7 @@ export class QuorumNode implements NodeWithParts {
     this.#state.endBatch(nowMs);
     peerWatch.endBatch(nowMs);
 
-    outbox.pushLogLines(this.#context.events, this.parts, nowMs);
+    outbox.pushReports(this.#context.events, this.parts, nowMs);
     const effects = outbox.take();
     return sendBeforeWrite === undefined ? [...early, ...effects] : effects;
   }

@@ -31,6 +31,7 @@ import type { PeerProblem } from "./health/peer-watch.ts";
 import type { ConnectionSource } from "./kafka/kafka-connection.ts";
 import type { PeerSoftware } from "./quorum/apache-peers.ts";
 import type { LogFields } from "./reporting/event-lines.ts";
+import type { QuorumChange } from "./reporting/event-log.ts";
 
 /** A call of the gateway: any object that can be cloned (structured clone). */
 export type GatewayCall = unknown;
@@ -91,12 +92,13 @@ export type NodeEffect =
   | PeerCall
   | PeerReply
   | RelayedCallEffect
+  | QuorumChange
   | { kind: "api-reply"; callId: number; reply: GatewayReply }
   /** Only from a node that parks, when it starts as the sole voter. The event `added-controllers` follows unless that fails. */
   | { kind: "find-added-controllers" }
   /** The last effect of a node that parks. The host stores `state`, fails all pending calls, and ends connections and timers. */
   | { kind: "parked"; state: ParkedState }
-  /** One line of the structured log. Never contains secrets. */
+  /** One line of the structured log. Never contains secrets. The host only writes it. */
   | { kind: "log"; event: string; fields: LogFields };
 
 /** Bytes for a connection: complete response frames, in order. */

@@ -15,13 +15,14 @@ export class NodeOutbox {
     this.#effects.push(effect);
   }
 
-  /** Moves the pending lines of all logs to the effects. */
-  pushLogLines(
+  /** Moves the pending lines of all logs, and the changes of the quorum, to the effects. */
+  pushReports(
     events: EventLog,
     parts: { readonly denials: DenialLog; readonly audit: AuditLog } | null,
     nowMs: number,
   ): void {
     for (const line of events.take()) this.push({ kind: "log", ...line });
+    for (const change of events.takeChanges()) this.push(change);
     if (parts === null) return;
     for (const fields of parts.denials.takeWithinRate(nowMs))
       this.push({ kind: "log", event: "authorization-denied", fields });

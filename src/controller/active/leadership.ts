@@ -66,7 +66,7 @@ export class Leadership {
     const { replica, log, events } = this.#parts;
     for (const { role, epoch, leaderId, cause, sinceContactMs } of replica.takeRoleChanges()) {
       const contact = sinceContactMs === null ? {} : { sinceLeaderContactMs: sinceContactMs };
-      events.add("role-changed", { role, epoch, leaderId, cause, ...contact });
+      events.addChange("role-changed", { role, epoch, leaderId, cause, ...contact });
     }
     if (this.isEnding) {
       const ended = this.#controller;

@@ -154,6 +154,6 @@ export class OwnMembership {
     this.#loggedVoters = voters;
     this.#wasVoter ||= replica.isVoter;
     const voterIds = voters.map(({ id }) => id).join();
-    if (isChanged) events.add("voters-changed", { voterIds, isVoter: replica.isVoter });
+    if (isChanged) events.addChange("voters-changed", { voterIds, isVoter: replica.isVoter });
   }
 }

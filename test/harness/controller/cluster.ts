@@ -19,6 +19,7 @@ import {
 import type { ControllerParts } from "../../../src/controller/controller-parts.ts";
 import type { ConnectionSource } from "../../../src/controller/kafka/kafka-connection.ts";
 import type { NodeEffect, NodeEvent, NodeOptions } from "../../../src/controller/node-event.ts";
+import type { QuorumChange } from "../../../src/controller/reporting/event-log.ts";
 import {
   APIS,
   type ApiName,
@@ -80,6 +81,8 @@ export class Cluster {
     null;
   /** The log lines of all controllers, oldest first. */
   readonly logged: Extract<NodeEffect, { kind: "log" }>[] = [];
+  /** The changes of the quorum that the controllers have reported to their hosts, oldest first. */
+  readonly changes: (QuorumChange & { controllerId: number })[] = [];
 
   constructor(options: ClusterOptions) {
     this.#workBudget = options.workBudget;
@@ -348,6 +351,10 @@ export class Cluster {
         return;
       case "log":
         this.logged.push(effect);
+        return;
+      case "voters-changed":
+      case "role-changed":
+        this.changes.push({ ...effect, controllerId: from });
         return;
       case "write":
         this.#streams.get(effect.connectionId)?.received(effect.bytes);

@@ -374,6 +374,8 @@ export class ControllerHost {
     else if (instance === this.stale) world.observeStaleInstance(this, instance);
     for (const effect of effects) {
       if (instance.ended) return;
+      // They concern bridges and the host's view of the voters. The simulator has neither.
+      if (effect.kind === "voters-changed" || effect.kind === "role-changed") continue;
       if (instance === this.instance && world.shouldInject("crashBetweenSends")) {
         this.#crashAndRestart(`crashes before ${effect.kind}`, 500);
         return;
