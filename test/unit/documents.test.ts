@@ -17,7 +17,7 @@ const SOURCES = globSync("{src,client,workers,host,cli,console,test,tools}/**", 
 
 const CODE_MAP = "docs/internals/code-map.md";
 /** Folders whose groups the code map describes, lowest first. */
-const GROUPED = ["src/state", "src/controller", "workers/gateway"];
+const GROUPED = ["src/state", "src/controller", "workers/controller", "workers/gateway"];
 
 const textOf = (path: string): string => readFileSync(join(ROOT, path), "utf8");
 

@@ -2,10 +2,18 @@
 
 import { logJson } from "../../src/base/log-json.ts";
 import type { LogFields } from "../../src/controller/reporting/event-lines.ts";
+import { clusterField, type Env } from "../bindings/env.ts";
+
+export type Log = (event: string, fields?: LogFields) => void;
 
 /** Writes one line, which has left the process when the call returns. Values must not contain secrets or message contents. */
 export function logLine(event: string, fields: LogFields): void {
   console.log(withTime(logJson({ event, ...fields })));
+}
+
+/** A log whose lines name the controller, and its cluster if that has a name. */
+export function controllerLog(controllerId: number, env: Env): Log {
+  return (event, fields) => logLine(event, { controllerId, ...fields, ...clusterField(env) });
 }
 
 /** Adds the current time to a JSON object, as its last field. */

@@ -8,7 +8,7 @@ import type { GatewayCall } from "../../src/controller/node-event.ts";
 import { createParkingNode } from "../../src/controller/parking/parking-node.ts";
 import { RECORD_KEY } from "../bindings/cluster-record.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
-import { clusterField, clusterKeyOf, type Env } from "../bindings/env.ts";
+import { clusterKeyOf, type Env } from "../bindings/env.ts";
 import { hostOf, isCloudflare } from "../bindings/host.ts";
 import { forgetHostFaults } from "../bindings/host-faults.ts";
 import {
@@ -19,14 +19,20 @@ import {
 } from "../bindings/lifecycle.ts";
 import { placementOf } from "../bindings/placement.ts";
 import { learnVoters, type WithView } from "../bindings/voter-view.ts";
-import { findAddedControllers, listAsAdded } from "./parking/added-controllers.ts";
-import { limitCaches } from "./platform/isolate-memory.ts";
-import { logLine } from "./log.ts";
+import type { ControllerFactories, RunningController } from "./controller-wiring.ts";
+import { controllerLog } from "./log.ts";
+import { listAsAdded } from "./parking/added-controllers.ts";
 import { ParkedObject } from "./parking/parked-object.ts";
-import type { Runtime, RuntimeFactories } from "./runtime/runtime.ts";
-import { startRuntime } from "./start-runtime.ts";
+import { limitCaches } from "./platform/isolate-memory.ts";
+import { startController } from "./start-controller.ts";
 
 type RequestOf<K> = Extract<LifecycleRequest, { kind: K }>;
+
+type State =
+  /** Not started in this instance of the object, or parked. */
+  | { readonly kind: "stopped" }
+  | { readonly kind: "running"; readonly controller: RunningController }
+  | { readonly kind: "deleted"; readonly tombstone: WithView };
 
 const TOMBSTONE_KEY = "tombstone";
 const REGION_KEY = "region";
@@ -36,15 +42,14 @@ const WAKING_MS = 5000;
 export class ObjectLifecycle {
   readonly #ctx: DurableObjectState;
   readonly #env: Env;
-  readonly #factories: RuntimeFactories;
+  readonly #factories: ControllerFactories;
   readonly #controllerId: number;
   readonly #parked: ParkedObject;
-  #runtime: Runtime | null = null;
+  #state: State;
   #wokenMs = Number.NEGATIVE_INFINITY;
-  #tombstone: WithView | undefined;
   #hold: { readonly directoryId: Uuid; readonly untilMs: number } | null = null;
 
-  constructor(ctx: DurableObjectState, env: Env, factories: RuntimeFactories) {
+  constructor(ctx: DurableObjectState, env: Env, factories: ControllerFactories) {
     this.#ctx = ctx;
     this.#env = env;
     this.#factories = isCloudflare(env)
@@ -53,19 +58,28 @@ export class ObjectLifecycle {
     if (isCloudflare(env)) limitCaches();
     this.#parked = new ParkedObject(ctx, env);
     this.#controllerId = controllerIdOfName(ctx.id.name);
-    this.#tombstone = this.#read(TOMBSTONE_KEY);
-    learnVoters(this.#tombstone?.view, env);
+    const tombstone = this.#read<WithView>(TOMBSTONE_KEY);
+    this.#state = tombstone === undefined ? { kind: "stopped" } : { kind: "deleted", tombstone };
+    learnVoters(tombstone?.view, env);
   }
 
-  /** Null for a deleted controller. The first use starts or wakes it, so that one which cannot start can still be deleted. */
-  get runtime(): Runtime | null {
-    if (this.#tombstone !== undefined) return null;
-    this.#runtime ??= this.#start();
-    return this.#runtime;
+  /**
+   * Starts or wakes the controller unless it runs. Returns null for a deleted one. The constructor
+   * does not call this, so that a controller that cannot start can still be deleted.
+   */
+  ensureRunning(): RunningController | null {
+    switch (this.#state.kind) {
+      case "stopped":
+        return this.#start();
+      case "running":
+        return this.#state.controller;
+      case "deleted":
+        return null;
+    }
   }
 
   get isParked(): boolean {
-    return this.#runtime === null && this.#parked.isParked;
+    return this.#state.kind !== "running" && this.#parked.isParked;
   }
 
   get isWaking(): boolean {
@@ -79,7 +93,8 @@ export class ObjectLifecycle {
 
   /** The reply of a deleted controller to every call. */
   get referral(): ApiReply & WithView {
-    return { kind: "not-controller", leaderId: -1, epoch: 0, view: this.#tombstone?.view };
+    const view = this.#state.kind === "deleted" ? this.#state.tombstone.view : undefined;
+    return { kind: "not-controller", leaderId: -1, epoch: 0, view };
   }
 
   handle(request: LifecycleRequest): Promise<LifecycleReply> {
@@ -87,50 +102,48 @@ export class ObjectLifecycle {
   }
 
   /** Completes a removal whose request was interrupted, or came from Kafka's tool. */
-  async deleteIfRemoved(runtime: Runtime): Promise<void> {
-    const { view } = runtime;
+  async deleteIfRemoved(controller: RunningController): Promise<void> {
+    const { view } = controller.voters;
     if (view === undefined || hostOf(this.#env).kind === "machine") return;
     if (view.endpoints.some(({ id }) => id === this.#controllerId)) return;
-    if ((await statusOf(runtime)).isRemoved !== true) return;
+    if ((await statusOf(controller)).isRemoved !== true) return;
     await this.#delete({ kind: "delete", view });
   }
 
-  #start(): Runtime {
-    const env = this.#env;
+  #start(): RunningController {
     const wasParked = this.#parked.wake();
     if (wasParked) this.#wokenMs = Date.now();
-    return startRuntime(this.#ctx, env, {
+    const controller = startController(this.#ctx, this.#env, {
       ...this.#factories,
-      findAdded: async () => {
-        const ids = await findAddedControllers(env, this.#controllerId);
-        return ids && { kind: "added-controllers", ids, wasParked };
-      },
-      onParked: (state) => {
-        this.#parked.park(state, this.#runtime?.view);
-        this.#runtime = null;
-        forgetHostFaults(this.#controllerId, clusterKeyOf(env));
+      wasParked,
+      onParked: (state, view) => {
+        this.#parked.park(state, view);
+        if (this.#state.kind === "running") this.#state = { kind: "stopped" };
+        forgetHostFaults(this.#controllerId, clusterKeyOf(this.#env));
       },
     });
+    this.#state = { kind: "running", controller };
+    return controller;
   }
 
   async #create({ document, region }: RequestOf<"create">): Promise<LifecycleReply> {
     await listAsAdded(this.#env, this.#controllerId);
     const { kv } = this.#ctx.storage;
     const location = this.#region();
-    const exists = this.#tombstone !== undefined || this.#read(REGION_KEY) !== undefined;
+    const exists = this.#state.kind === "deleted" || this.#read(REGION_KEY) !== undefined;
     if (exists && region !== undefined && region !== location) {
       const message = `The object of controller ${this.#controllerId} exists${location && ` in ${location}`}, and cannot move to ${region}. Use an id that this cluster has never had.`;
       return { kind: "refused", message };
     }
     if (!exists) kv.put(REGION_KEY, region ?? location);
-    if (this.#tombstone !== undefined) {
+    if (this.#state.kind === "deleted") {
       kv.delete(TOMBSTONE_KEY);
-      this.#tombstone = undefined;
+      this.#state = { kind: "stopped" };
     }
-    const runtime = this.runtime as Runtime;
+    const controller = this.#state.kind === "running" ? this.#state.controller : this.#start();
     // A controller that is formatted or recovers refuses this.
-    await runtime.api({ kind: "format", document });
-    const { document: own, isRemoved } = await statusOf(runtime);
+    await controller.calls.api({ kind: "format", document });
+    const { document: own, isRemoved } = await statusOf(controller);
     if (own?.node === undefined || own.joining === undefined || isRemoved)
       return { kind: "occupied" };
     const { directoryId } = own.node;
@@ -140,27 +153,27 @@ export class ObjectLifecycle {
 
   /** Aborts a controller that runs, so its sender has to repeat the request. */
   async #delete({ directoryId, view }: RequestOf<"delete">): Promise<LifecycleReply> {
-    if (this.#tombstone !== undefined) return { kind: "deleted", hadStorage: false };
+    if (this.#state.kind === "deleted") return { kind: "deleted", hadStorage: false };
     const hold = this.#hold;
     if (hold !== null && hold.directoryId !== directoryId && Date.now() < hold.untilMs)
       return { kind: "held" };
     const { storage } = this.#ctx;
     const region = this.#region();
     await this.#ctx.blockConcurrencyWhile(async () => {
-      this.#tombstone = { view };
+      const wasRunning = this.#state.kind === "running";
+      const tombstone = { view };
+      this.#state = { kind: "deleted", tombstone };
       const record = this.#read(RECORD_KEY);
       await storage.deleteAll();
       if (record !== undefined) storage.kv.put(RECORD_KEY, record);
-      storage.kv.put(TOMBSTONE_KEY, this.#tombstone);
+      storage.kv.put(TOMBSTONE_KEY, tombstone);
       storage.kv.put(REGION_KEY, region);
       await storage.sync();
       learnVoters(view, this.#env);
       forgetHostFaults(this.#controllerId, clusterKeyOf(this.#env));
-      logLine("controller-deleted", {
-        controllerId: this.#controllerId,
-        ...clusterField(this.#env),
-      });
-      if (this.#runtime !== null)
+      const log = controllerLog(this.#controllerId, this.#env);
+      log("controller-deleted");
+      if (wasRunning)
         this.#ctx.abort(`${EXPECTED_RESTART}: controller ${this.#controllerId} is deleted`);
     });
     return { kind: "deleted", hadStorage: true };
@@ -181,7 +194,7 @@ export class ObjectLifecycle {
   }
 }
 
-async function statusOf(runtime: Runtime): Promise<ControllerStatus> {
-  const reply = await runtime.api({ kind: "status" });
+async function statusOf({ calls }: RunningController): Promise<ControllerStatus> {
+  const reply = await calls.api({ kind: "status" });
   return (reply as Extract<ApiReply, { kind: "status" }>).status;
 }

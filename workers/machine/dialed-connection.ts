@@ -10,8 +10,8 @@ import {
 } from "../../src/protocol/frame-splitter.ts";
 import type { Dialer } from "../bindings/host.ts";
 import { encodeHeader, readStreamHeader } from "../bindings/stream-header.ts";
-import { asError, type Resolvers } from "../controller/peers/peer-transport.ts";
 import { firstBuffer, nextBuffer } from "../controller/connections/read-buffer.ts";
+import { asError, type Resolvers } from "../controller/peers/peer-transport.ts";
 import { type ApiVersionRange, type DialRequest, type DialResult, PeerFailure } from "./dial.ts";
 
 /** With room for the header. */

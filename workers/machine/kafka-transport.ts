@@ -14,7 +14,11 @@ import {
 import { inCommonVersion } from "../../src/protocol/raft-versions.ts";
 import type { RelayedCall } from "../bindings/controller-rpc.ts";
 import { setKnownQuorum } from "../bindings/known-controllers.ts";
-import type { CallResolvers, PeerTransport, Resolvers } from "../controller/peers/peer-transport.ts";
+import type {
+  CallResolvers,
+  PeerTransport,
+  Resolvers,
+} from "../controller/peers/peer-transport.ts";
 import type { DialRequest } from "./dial.ts";
 import type { DialedConnection } from "./dialed-connection.ts";
 import { decodeReply, encodeCall } from "./gateway-codec.ts";

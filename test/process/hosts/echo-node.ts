@@ -113,8 +113,11 @@ class EchoNode implements ControllerNode {
         this.#buffers.delete(connectionId);
         return [{ kind: "close", connectionId, reason: "told to close" }];
       }
+      if (command === "log voters")
+        effects.push({ kind: "log", event: "voters-changed", fields: {} });
       if (command === "stored") this.#sql.exec("INSERT INTO frames (bytes) VALUES (?)", frame);
       effects.push({ kind: "write", connectionId, bytes: frame });
+      if (command === "change voters") effects.push({ kind: "voters-changed" });
     }
     this.#buffers.set(connectionId, rest.slice());
     return effects;

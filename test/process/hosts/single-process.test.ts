@@ -1,6 +1,6 @@
 // The host of `quorate start`: all controllers in one workerd process, with Kafka connections over TCP.
 
-import { once } from "node:events";
+import { on, once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
@@ -13,6 +13,10 @@ import {
   MAX_MESSAGE_BYTES,
   MAX_SMALL_MESSAGES,
 } from "../../../workers/controller/connections/message-limits.ts";
+import {
+  VOTERS_CHANGED,
+  VOTERS_HEADER,
+} from "../../../workers/controller/connections/websocket-connection.ts";
 import { call, EchoClient, eventually, frameOf, TIMEOUT_MS } from "./echo-client.ts";
 import { workerSource } from "./echo-source.ts";
 
@@ -93,8 +97,8 @@ test("a controller receives the client address of TCP and WebSocket connections"
   await eventually(stats, ({ hosts }) => hosts.length === 0);
 });
 
-async function openWebSocket(): Promise<WebSocket> {
-  const socket = new WebSocket(`ws://127.0.0.1:${ports[0]}/controllers/1/kafka`);
+async function openWebSocket(headers = {}): Promise<WebSocket> {
+  const socket = new WebSocket(`ws://127.0.0.1:${ports[0]}/controllers/1/kafka`, { headers });
   onTestFinished(() => socket.terminate());
   await once(socket, "open");
   return socket;
@@ -137,6 +141,16 @@ test("a WebSocket carries a large request in pieces of the size that the bridge 
   const frame = frameOf("x".repeat(600_000));
   for (let at = 0; at < frame.length; at += 65_536) socket.send(frame.subarray(at, at + 65_536));
   expect(frame.equals((await once(socket, "message"))[0])).toBe(true);
+});
+
+test("the effect voters-changed reaches a bridge before the responses, and a log line does not", async () => {
+  const socket = await openWebSocket({ [VOTERS_HEADER]: "true" });
+  const messages = on(socket, "message");
+  socket.send(frameOf("log voters"));
+  expect((await messages.next()).value).toEqual([frameOf("log voters"), true]);
+  socket.send(frameOf("change voters"));
+  expect((await messages.next()).value).toEqual([Buffer.from(VOTERS_CHANGED), false]);
+  expect((await messages.next()).value).toEqual([frameOf("change voters"), true]);
 });
 
 test("each Kafka port belongs to one controller", async () => {

@@ -5,7 +5,10 @@ import { controllerConfig } from "../../../src/controller/config/controller-conf
 import { ConnectionLimit, ConnectionRank } from "../../../src/limits/connection-limit.ts";
 import { CONNECTIONS } from "../../../src/limits/limits.ts";
 import { MAX_BYTES_PER_EVENT, MIN_PART_BYTES } from "../../../src/raft/fetch-response.ts";
-import { type Connection, Connections } from "../../../workers/controller/connections/connections.ts";
+import {
+  type Connection,
+  Connections,
+} from "../../../workers/controller/connections/connections.ts";
 
 const MIB = 1024 * 1024;
 

@@ -3,8 +3,8 @@
 import { expect, test } from "vitest";
 import type { PeerCall } from "../../../src/controller/health/peer-messages.ts";
 import { realTimers, wait } from "../../../workers/bindings/timers.ts";
-import { Deadline } from "../../../workers/controller/platform/deadline.ts";
 import { Peers } from "../../../workers/controller/peers/peers.ts";
+import { Deadline } from "../../../workers/controller/platform/deadline.ts";
 import { HostedClock } from "./hosted-clock.ts";
 
 const NEVER = Number.POSITIVE_INFINITY;

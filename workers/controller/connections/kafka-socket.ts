@@ -9,9 +9,9 @@ import type { VerifiedCredentials } from "../../../src/controller/api/request-id
 import type { ConnectionSource } from "../../../src/controller/kafka/kafka-connection.ts";
 import type { ListenerReport } from "../../../src/state/brokers/listener-history.ts";
 import { type ConnectionHeader, readStreamHeader } from "../../bindings/stream-header.ts";
+import { errorText } from "../log.ts";
 import type { Connection } from "./connections.ts";
 import { type HibernatableSockets, type SocketListener, WAKE } from "./hibernation.ts";
-import { errorText } from "../log.ts";
 import { firstBuffer, nextBuffer } from "./read-buffer.ts";
 import { CHECKS_HEADER, readReport, WebSocketConnection } from "./websocket-connection.ts";
 
@@ -116,12 +116,15 @@ function listenerOf(
       void handler.received(connectionId, bytes).then(() => connection.limits.onHandled(length));
     }
   };
+  const receiveReport = (report: ListenerReport): void => {
+    // A report is an event, so it counts like a small message.
+    const excess = connection.limits.onMessage(0);
+    if (excess !== null) connection.abort(excess);
+    else handler.reported(connectionId, report);
+  };
   const receiveText = (text: string): void => {
     const report = readReport(text);
-    // A report is an event, so it counts like a small message.
-    const excess = report && connection.limits.onMessage(0);
-    if (excess !== null) connection.abort(excess);
-    else if (report !== null) handler.reported(connectionId, report);
+    if (report !== null) receiveReport(report);
     else if (text === WAKE && connection.wake?.onAnswer()) handler.woken();
     else if (!connection.confirm(text)) connection.close("binary messages only", UNSUPPORTED_DATA);
   };
@@ -208,10 +211,6 @@ class TcpConnection implements Connection {
 
   get unsentBytes(): number {
     return this.#unsentBytes;
-  }
-
-  get isClosing(): boolean {
-    return this.#isClosing;
   }
 
   write(bytes: Uint8Array): void {

@@ -6,12 +6,12 @@ import { controllerConfig } from "../../../src/controller/config/controller-conf
 import type { GatewayCall } from "../../../src/controller/node-event.ts";
 import { sqlStores } from "../../../src/controller/node-stores.ts";
 import { ParkedController } from "../../../src/controller/parking/parked-controller.ts";
-import { clusterField, controllerProperties, type Env } from "../../bindings/env.ts";
+import { controllerProperties, type Env } from "../../bindings/env.ts";
 import { isCloudflare } from "../../bindings/host.ts";
 import type { WithView } from "../../bindings/voter-view.ts";
-import { findAddedControllers } from "./added-controllers.ts";
+import { controllerLog } from "../log.ts";
 import { durableSql } from "../platform/durable-sql.ts";
-import { logLine } from "../log.ts";
+import { findAddedControllers } from "./added-controllers.ts";
 
 const KEY = "parked";
 
@@ -22,8 +22,8 @@ interface Stored extends WithView {
 export class ParkedObject {
   readonly #ctx: DurableObjectState;
   readonly #env: Env;
-  /** Null until a call has shown that the stored state can be used. */
-  #controller: ParkedController | null = null;
+  /** The controller of the stored state, once a call has shown that this state can be used. */
+  #verified: ParkedController | null = null;
 
   constructor(ctx: DurableObjectState, env: Env) {
     this.#ctx = ctx;
@@ -43,12 +43,9 @@ export class ParkedObject {
     const status = this.#load()?.state.status;
     if (status === undefined) return false;
     this.#ctx.storage.kv.delete(KEY);
-    this.#controller = null;
-    logLine("woken", {
-      controllerId: status.controllerId,
-      epoch: status.epoch,
-      ...clusterField(this.#env),
-    });
+    this.#verified = null;
+    const log = controllerLog(status.controllerId, this.#env);
+    log("woken", { epoch: status.epoch });
     return true;
   }
 
@@ -57,7 +54,7 @@ export class ParkedObject {
     const stored = this.#load();
     if (stored === undefined) return null;
     const { state, view } = stored;
-    const controller = this.#controller ?? this.#open(state);
+    const controller = this.#verified ?? this.#open(state);
     const replies: (ApiReply & WithView)[] = [];
     for (const request of requests) {
       const reply = controller.reply(request as ApiRequest, Date.now());
@@ -65,13 +62,14 @@ export class ParkedObject {
       replies.push({ ...reply, view });
     }
     const { controllerId, voters, epoch } = state.status;
+    const isVerified = controller === this.#verified;
     // A sole voter is a majority, so no other reply would reveal an older copy. A status must not wait: that check asks for it.
-    if (this.#controller === null && voters.length === 1) {
+    if (!isVerified && voters.length === 1) {
       if (replies.every(({ kind }) => kind === "status")) return replies;
       if ((await findAddedControllers(this.#env, controllerId))?.length !== 0) return null;
       if (this.#load()?.state.status.epoch !== epoch) return this.replies(requests);
     }
-    this.#controller = controller;
+    this.#verified = controller;
     return replies;
   }
 

@@ -1,6 +1,7 @@
 // A link to one peer controller: a WebSocket for requests and responses, each prefixed with a four-byte correlation id. A
 // message costs a third of an RPC between two processes. When the link closes, all its pending requests fail.
 
+import { assert } from "../../../src/base/assert.ts";
 import { allocateBytes } from "../../../src/base/byte-slab.ts";
 import type { PeerCall } from "../../../src/controller/health/peer-messages.ts";
 import type { ControllerStub } from "../../bindings/controller-rpc.ts";
@@ -20,7 +21,16 @@ export const PEER_PATH = "/peer";
 const ID_BYTES = 4;
 
 /** Reaches the controllers that the bindings of the Worker name, over one link each. It needs no endpoints. */
-export const linkPeers: ConnectPeers = (env) => ({ transport: new LinkTransport(env) });
+export const linkPeers: ConnectPeers = (env) => ({
+  transport: new LinkTransport(env),
+  // A link opens with its first request.
+  start: () => undefined,
+  // The gateway has a binding for each controller, so no call is relayed.
+  relay: () => {
+    throw new Error("Cannot relay call: no dialer");
+  },
+  serve: () => undefined,
+});
 
 class LinkTransport implements PeerTransport {
   readonly #env: Env;
@@ -59,13 +69,15 @@ class LinkTransport implements PeerTransport {
   }
 }
 
+type LinkState =
+  | { readonly kind: "opening"; readonly unsent: Uint8Array[] }
+  | { readonly kind: "open"; readonly socket: WebSocket }
+  | { readonly kind: "closed"; readonly reason: string };
+
 /** The requesting side. */
 class PeerLink {
   readonly #pending = new Map<number, Resolvers>();
-  /** Null until the link is open. */
-  #socket: WebSocket | null = null;
-  readonly #unsent: Uint8Array[] = [];
-  #ended: Error | null = null;
+  #state: LinkState = { kind: "opening", unsent: [] };
 
   /** Opens the link; requests are queued until it is open. */
   constructor(stub: ControllerStub) {
@@ -73,7 +85,7 @@ class PeerLink {
   }
 
   get isClosed(): boolean {
-    return this.#ended !== null;
+    return this.#state.kind === "closed";
   }
 
   /** The number of requests without a response. */
@@ -88,15 +100,17 @@ class PeerLink {
   call(id: number, bytes: Uint8Array, resolvers: Resolvers): void {
     this.#pending.set(id, resolvers);
     const framed = frame(id, bytes);
-    if (this.#socket === null) this.#unsent.push(framed);
-    else this.#send(this.#socket, framed);
+    const state = this.#state;
+    assert(state.kind !== "closed", "a closed link gets no request");
+    if (state.kind === "opening") state.unsent.push(framed);
+    else this.#send(state.socket, framed);
   }
 
   /** Closes the link, for example after a timeout: a link that silently drops packets never closes by itself. */
   close(reason: string): void {
-    if (this.#ended !== null) return;
+    const state = this.#state;
     this.#end(new Error(reason));
-    this.#socket?.close(1000, reason);
+    if (state.kind === "open") state.socket.close(1000, reason);
   }
 
   #send(socket: WebSocket, bytes: Uint8Array): void {
@@ -121,12 +135,11 @@ class PeerLink {
     });
     webSocket.addEventListener("close", () => this.#end(new Error("the peer closed the link")));
     webSocket.addEventListener("error", () => this.#end(new Error("the link to the peer failed")));
-    if (this.#ended !== null) {
-      webSocket.close(1000, this.#ended.message);
-      return;
-    }
-    this.#socket = webSocket;
-    for (const bytes of this.#unsent.splice(0)) this.#send(webSocket, bytes);
+    const state = this.#state;
+    if (state.kind === "closed") webSocket.close(1000, state.reason);
+    if (state.kind !== "opening") return;
+    this.#state = { kind: "open", socket: webSocket };
+    for (const bytes of state.unsent) this.#send(webSocket, bytes);
   }
 
   #onMessage(bytes: Uint8Array): void {
@@ -138,7 +151,8 @@ class PeerLink {
   }
 
   #end(error: Error): void {
-    this.#ended ??= error;
+    if (this.isClosed) return;
+    this.#state = { kind: "closed", reason: error.message };
     const waiting = [...this.#pending.values()];
     this.#pending.clear();
     for (const { reject } of waiting) reject(error);

@@ -43,11 +43,11 @@ export function asError(error: unknown): Error {
 export interface PeerConnections {
   readonly transport: PeerTransport;
   /** Called once the node exists. */
-  start?(): void;
-  /** Sends a call of the gateway to a controller in another process. Only on machines, like `serve`. */
-  relay?(controllerId: number, call: RelayedCall): Promise<unknown>;
+  start(): void;
+  /** Sends a call of the gateway to a controller in another process. Throws except on machines. */
+  relay(controllerId: number, call: RelayedCall): Promise<unknown>;
   /** Executes a call that another controller has relayed, and writes its response. */
-  serve?(effect: RelayedCallEffect): void;
+  serve(effect: RelayedCallEffect): void;
 }
 
 /** What the connections may use of their controller. */

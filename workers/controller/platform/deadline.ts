@@ -26,8 +26,10 @@ export class Deadline {
   #timerMs = Number.POSITIVE_INFINITY;
   /** `scheduler.wait` cannot be cancelled, so it compares this number when it ends. */
   #stoppedTimers = 0;
-  /** Infinity without an alarm. 0 until `#restoreAlarm` has looked: replacing an alarm that is about to fire would cancel it. */
-  #alarmMs = 0;
+  /** Infinity without an alarm. */
+  #alarmMs = Number.POSITIVE_INFINITY;
+  /** False until `#restoreAlarm` has looked: replacing an alarm that is due would cancel it. */
+  #canSetAlarm = false;
   #isAsleep = false;
 
   /** `now` is the clock to which deadlines refer. */
@@ -72,7 +74,7 @@ export class Deadline {
 
   /** Calls back if no timer has done so, and sets the next alarm if there is a deadline. */
   onAlarm(): void {
-    this.#alarmMs = Number.POSITIVE_INFINITY;
+    this.#forgetAlarm();
     if (this.#now() >= this.#deadlineMs) this.#onDue();
     this.#keepAlarm();
   }
@@ -114,8 +116,13 @@ export class Deadline {
     const alarmMs = await this.#storage.getAlarm();
     if (alarmMs !== null && alarmMs <= Date.now()) await scheduler.wait(DUE_ALARM_WAIT_MS);
     // A stored alarm is no promise: a clock that was ahead may have set it, and a local host discards the list of alarms.
-    this.#alarmMs = Number.POSITIVE_INFINITY;
+    this.#forgetAlarm();
     this.#keepAlarm();
+  }
+
+  #forgetAlarm(): void {
+    this.#alarmMs = Number.POSITIVE_INFINITY;
+    this.#canSetAlarm = true;
   }
 
   #keepAlarm(): void {
@@ -126,7 +133,7 @@ export class Deadline {
   /** `delayMs` is at least 1: the platform drops an alarm that is set for the time of the running one. */
   #setAlarmWithin(delayMs: number): void {
     const alarmMs = Date.now() + delayMs;
-    if (alarmMs >= this.#alarmMs) return;
+    if (!this.#canSetAlarm || alarmMs >= this.#alarmMs) return;
     this.#alarmMs = alarmMs;
     // The output gate waits for this write as for any other, and a failed write resets the object.
     void this.#storage.setAlarm(alarmMs);

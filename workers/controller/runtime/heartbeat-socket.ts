@@ -7,7 +7,8 @@ import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts
 import { UNCOUNTED_BYTES } from "../../../src/limits/buffer-limit.ts";
 import { PREFIX_BYTES } from "../../../src/protocol/frame-splitter.ts";
 import { type ConnectionHandler, serveWebSocket, sourceOf } from "../connections/kafka-socket.ts";
-import type { Runtime } from "./runtime.ts";
+import type { ConnectionEvents } from "./connection-events.ts";
+import type { GatewayCalls } from "./incoming-calls.ts";
 
 /** Its query has `cluster_id` and `broker_id`, which the gateway validates. */
 export const HEARTBEAT_PATH = "/controllers/active/heartbeats";
@@ -26,17 +27,18 @@ export type AnswerHeartbeat = (
 /** Accepts one WebSocket upgrade, and serves one heartbeat at a time. Anything else closes the socket. */
 export function serveHeartbeats(
   request: Request,
-  runtime: Runtime,
+  calls: GatewayCalls,
+  sockets: ConnectionEvents,
   answer: AnswerHeartbeat,
 ): Response {
   const { host = "", credentials = null } = sourceOf(request.headers);
   const brokerId = Number(new URL(request.url).searchParams.get("broker_id"));
-  const call = (one: ApiRequest) => runtime.api(one) as Promise<ApiReply>;
+  const call = (one: ApiRequest) => calls.api(one) as Promise<ApiReply>;
   const source = { host, credentials, brokerId, call };
-  const close = (connectionId: number) => runtime.closed(connectionId, "send a plain request");
+  const close = (connectionId: number) => sockets.closed(connectionId, "send a plain request");
   let isBusy = false;
   const handler: ConnectionHandler = {
-    opened: (connection, client) => runtime.opened(connection, client),
+    opened: (connection, client) => sockets.opened(connection, client),
     async received(connectionId, body) {
       // The body is parsed in the thread of the controller, and no share of memory counts it.
       if (isBusy || body.length > UNCOUNTED_BYTES) return close(connectionId);
@@ -44,7 +46,7 @@ export function serveHeartbeats(
       const json = await answer(body, source).catch(() => null);
       isBusy = false;
       if (json === null) close(connectionId);
-      else runtime.write(connectionId, frameOf(json));
+      else sockets.write(connectionId, frameOf(json));
     },
     closed: close,
     reported: close,

@@ -1,21 +1,24 @@
-// Starts the runtime of a controller, and reports a failed start as a fault.
+// Starts a controller, and reports a failed start as a fault.
 
 import { UnsupportedStorageError } from "../../src/controller/format-store.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import { clusterKeyOf, type Env } from "../bindings/env.ts";
 import { localStorageOf } from "../bindings/host.ts";
 import { hostFaultsOf } from "../bindings/host-faults.ts";
-import { writeProbe } from "./platform/durable-sql.ts";
-import { errorText, logLine } from "./log.ts";
+import { type RunningController, type StartOptions, wireController } from "./controller-wiring.ts";
 import { quarantinedDamage } from "./faults/log-quarantine.ts";
-import { ProbedRuntime } from "./runtime/probed-runtime.ts";
-import type { Runtime, RuntimeOptions } from "./runtime/runtime.ts";
+import { controllerLog, errorText, logLine } from "./log.ts";
+import { writeProbe } from "./platform/durable-sql.ts";
 
 /**
  * A restart begins with a write. If the disk accepts none, every call to the controller fails with the error of the disk.
  * Otherwise the controller would reply to each call, and fail only at its next record.
  */
-export function startRuntime(ctx: DurableObjectState, env: Env, options: RuntimeOptions): Runtime {
+export function startController(
+  ctx: DurableObjectState,
+  env: Env,
+  options: StartOptions,
+): RunningController {
   const controllerId = controllerIdOfName(ctx.id.name);
   const faults = hostFaultsOf(controllerId, clusterKeyOf(env));
   try {
@@ -29,7 +32,14 @@ export function startRuntime(ctx: DurableObjectState, env: Env, options: Runtime
       if (damage !== undefined) faults.onDamage(damage);
     }
     const isStorageComplete = !isRestart && localStorageOf(env)?.isComplete === true;
-    return new ProbedRuntime(ctx, env, { ...options, isStorageComplete });
+    if (Number.isNaN(controllerId)) throw new Error("Cannot start controller: unknown name");
+    const context = { ctx, env, controllerId, faults, log: controllerLog(controllerId, env) };
+    const controller = wireController(context, options, isStorageComplete);
+    controller.peerConnections.start();
+    controller.voters.update();
+    // Sends the node's first effects, such as a fetch to the last known leader.
+    controller.runtime.enqueue({ kind: "tick" });
+    return controller;
   } catch (error) {
     if (error instanceof UnsupportedStorageError)
       logLine("storage-unsupported", { controllerId, reason: error.message });

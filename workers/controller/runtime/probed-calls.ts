@@ -1,15 +1,15 @@
-// Adds the measurements for `quorate doctor` to the replies of a runtime. They change neither the log nor the state.
+// Adds the measurements for `quorate doctor` to the replies of a controller. They change neither the log nor the state.
 
 import type { Measurements, ProbeReport, ProbeRequest } from "../../../src/controller/api/probe.ts";
 import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
 import type { GatewayCall, GatewayReply } from "../../../src/controller/node-event.ts";
-import type { ControllerRpc } from "../../bindings/controller-rpc.ts";
-import { controllerIdOfName, localController } from "../../bindings/controller-stub.ts";
-import type { Env } from "../../bindings/env.ts";
+import type { ControllerRpc, Relay } from "../../bindings/controller-rpc.ts";
+import { localController } from "../../bindings/controller-stub.ts";
 import { hostOf } from "../../bindings/host.ts";
 import { realTimers, withDeadline } from "../../bindings/timers.ts";
+import type { ControllerContext } from "../platform/controller-context.ts";
 import { writeProbe } from "../platform/durable-sql.ts";
-import { Runtime, type RuntimeOptions } from "./runtime.ts";
+import type { GatewayCalls } from "./incoming-calls.ts";
 
 const SAMPLES = 5;
 /** For the location, and for all samples of one kind. The gateway waits for the sum. */
@@ -22,28 +22,31 @@ const TRACE_URL = "https://cloudflare.com/cdn-cgi/trace";
 /** Drawn at its first use, because the platform has no random source while it loads a module. */
 let isolateId: string | undefined;
 
-export class ProbedRuntime extends Runtime {
-  readonly #storage: DurableObjectStorage;
-  readonly #env: Env;
-  readonly #controllerId: number;
+export class ProbedCalls implements GatewayCalls {
+  readonly #context: ControllerContext;
+  readonly #calls: GatewayCalls;
+  readonly #peers: Relay;
   #shared: { readonly result: Promise<Measurements>; untilMs: number } | null = null;
 
-  constructor(ctx: DurableObjectState, env: Env, options: RuntimeOptions) {
-    super(ctx, env, options);
-    this.#storage = ctx.storage;
-    this.#env = env;
-    this.#controllerId = controllerIdOfName(ctx.id.name);
+  constructor(context: ControllerContext, calls: GatewayCalls, peers: Relay) {
+    this.#context = context;
+    this.#calls = calls;
+    this.#peers = peers;
   }
 
-  override api(call: GatewayCall): Promise<GatewayReply> {
+  api(call: GatewayCall): Promise<GatewayReply> {
     const request = call as ApiRequest | null;
-    if (request?.kind !== "member" || request.probe === undefined) return super.api(call);
+    if (request?.kind !== "member" || request.probe === undefined) return this.#calls.api(call);
     return this.#probe(call, request.probe);
+  }
+
+  reads(requests: readonly GatewayCall[]): Promise<readonly GatewayReply[]> {
+    return this.#calls.reads(requests);
   }
 
   async #probe(call: GatewayCall, request: ProbeRequest): Promise<ApiReply & ProbeReport> {
     const receivedMs = Date.now();
-    const reply = (await super.api(call)) as ApiReply;
+    const reply = (await this.#calls.api(call)) as ApiReply;
     if (reply.kind !== "member" || reply.refusal !== null || reply.isRebuilding) return reply;
     const measurements = await this.#sharedMeasurements(request, reply.voterIds);
     return { ...reply, probe: { ...measurements, receivedMs, repliedMs: Date.now() } };
@@ -60,7 +63,7 @@ export class ProbedRuntime extends Runtime {
   }
 
   async #measure({ locates }: ProbeRequest, voterIds: readonly number[]): Promise<Measurements> {
-    const others = voterIds.filter((id) => id !== this.#controllerId);
+    const others = voterIds.filter((id) => id !== this.#context.controllerId);
     const [location, roundTrips] = await Promise.all([
       locates ? readLocation() : null,
       Promise.all(others.map(async (id) => ({ controllerId: id, ms: await this.#roundTrip(id) }))),
@@ -68,7 +71,7 @@ export class ProbedRuntime extends Runtime {
     // Afterwards, because the output gate holds a call until earlier writes are durable.
     const flushMs = await this.#flush();
     isolateId ??= crypto.randomUUID();
-    const host = hostOf(this.#env);
+    const host = hostOf(this.#context.env);
     const networkWarnings = host.kind === "machine" ? host.networkWarnings : null;
     return { isolateId, location, roundTrips, flushMs, networkWarnings };
   }
@@ -76,11 +79,12 @@ export class ProbedRuntime extends Runtime {
   /** Sends empty batches of reads, which are no events for the node of the other voter. */
   async #roundTrip(id: number): Promise<number | null> {
     const durations: number[] = [];
+    const { env } = this.#context;
     const sampleCalls = async (): Promise<void> => {
-      const stub = hostOf(this.#env).kind === "machine" ? null : localController(this.#env, id);
+      const stub = hostOf(env).kind === "machine" ? null : localController(env, id);
       await sample(durations, () =>
         stub === null
-          ? this.relay(id, { method: "reads", requests: [] })
+          ? this.#peers.relay(id, { method: "reads", requests: [] })
           : (stub as unknown as ControllerRpc).reads([]),
       );
     };
@@ -91,8 +95,9 @@ export class ProbedRuntime extends Runtime {
 
   async #flush(): Promise<number> {
     const durations: number[] = [];
-    await this.#storage.sync();
-    await sample(durations, () => writeProbe(this.#storage, this.#controllerId));
+    const { ctx, controllerId } = this.#context;
+    await ctx.storage.sync();
+    await sample(durations, () => writeProbe(ctx.storage, controllerId));
     return durations.sort((a, b) => a - b)[Math.floor(durations.length / 2)] ?? 0;
   }
 }

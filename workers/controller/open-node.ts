@@ -1,0 +1,39 @@
+// Creates the node of a controller on the database of its object, with what the host knows.
+
+import type { ControllerNode, NodeFactory, NodeOptions } from "../../src/controller/node-event.ts";
+import { hostOf, isCloudflare, listenerCheckerOf, localStorageOf } from "../bindings/host.ts";
+import type { ControllerContext } from "./platform/controller-context.ts";
+import { durableSql } from "./platform/durable-sql.ts";
+import { MAX_DATABASE_BYTES } from "./platform/sql-limits.ts";
+
+/** The options that the node shares with other parts of the controller, or with its start. */
+type SharedOptions = Pick<
+  NodeOptions,
+  "nowMs" | "properties" | "isolateMemory" | "observerPartBytes" | "isStorageComplete"
+>;
+
+/** Throws if the database cannot be used, and then leaves it unchanged. */
+export function openNode(
+  { ctx, env, controllerId, faults }: ControllerContext,
+  createNode: NodeFactory,
+  shared: SharedOptions,
+): ControllerNode {
+  const host = hostOf(env);
+  const localStorage = localStorageOf(env);
+  const options: NodeOptions = {
+    ...shared,
+    controllerId,
+    seed: crypto.getRandomValues(new Uint8Array(16)),
+    secretSeed: crypto.getRandomValues(new Uint8Array(32)),
+    document: host.kind === "machine" ? host.document : undefined,
+    checksListeners: listenerCheckerOf(env) !== undefined,
+    faultCounts: faults.counts,
+    damage: faults.takeDamage(),
+    wasFull: faults.isDiskFull,
+    salvaged: localStorage?.salvaged[controllerId],
+    lostStorage: localStorage?.lost[controllerId],
+  };
+  const maxBytes = isCloudflare(env) ? MAX_DATABASE_BYTES : undefined;
+  const sql = durableSql(ctx.storage.sql, controllerId, maxBytes);
+  return ctx.storage.transactionSync(() => createNode(sql, options));
+}

@@ -1,0 +1,60 @@
+// Performs the effects of a node that parks (docs/internals/parking.md).
+
+import type { ParkedState } from "../../../src/controller/api/parked.ts";
+import { EXPECTED_RESTART } from "../../bindings/lifecycle.ts";
+import type { VoterView } from "../../bindings/voter-view.ts";
+import type { Connections } from "../connections/connections.ts";
+import type { Peers } from "../peers/peers.ts";
+import type { ControllerContext } from "../platform/controller-context.ts";
+import type { Deadline } from "../platform/deadline.ts";
+import type { KnownVoters } from "../runtime/known-voters.ts";
+import type { PendingCalls } from "../runtime/pending-calls.ts";
+import type { Runtime } from "../runtime/runtime.ts";
+import { findAddedControllers } from "./added-controllers.ts";
+
+export interface ParkingOptions {
+  /** Whether this start has woken a parked controller. */
+  readonly wasParked: boolean;
+  /** Called in the turn in which the controller has stopped. */
+  onParked(state: ParkedState, view: VoterView | undefined): void;
+}
+
+interface ParkingParts {
+  runtime(): Runtime;
+  readonly deadline: Deadline;
+  readonly peers: Peers;
+  readonly connections: Connections;
+  readonly pendingCalls: PendingCalls;
+  readonly voters: KnownVoters;
+}
+
+export class Parking {
+  readonly #context: ControllerContext;
+  readonly #options: ParkingOptions;
+  readonly #parts: ParkingParts;
+
+  constructor(context: ControllerContext, options: ParkingOptions, parts: ParkingParts) {
+    this.#context = context;
+    this.#options = options;
+    this.#parts = parts;
+  }
+
+  /** Causes the event `added-controllers`, unless the list cannot be read. */
+  async findAddedControllers(): Promise<void> {
+    const ids = await findAddedControllers(this.#context.env, this.#context.controllerId);
+    if (ids === null) return;
+    const { wasParked } = this.#options;
+    this.#parts.runtime().enqueue({ kind: "added-controllers", ids, wasParked });
+  }
+
+  /** Ends everything that keeps the object in memory. Callers retry, and so wake the controller. */
+  park(state: ParkedState): void {
+    const { runtime, deadline, peers, connections, pendingCalls, voters } = this.#parts;
+    runtime().stop();
+    deadline.close();
+    peers.close();
+    connections.closeAll("the controller parks");
+    pendingCalls.close(`${EXPECTED_RESTART}: the controller parks`);
+    this.#options.onParked(state, voters.view);
+  }
+}

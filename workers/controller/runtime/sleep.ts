@@ -1,0 +1,33 @@
+// Decides whether a controller sleeps until its next event, which Cloudflare does not bill. It then
+// has no timer, and relies on its bridges and its alarm to wake it (docs/internals/parking.md).
+
+import type { ControllerNode } from "../../../src/controller/node-event.ts";
+import type { Connections } from "../connections/connections.ts";
+import type { PendingCalls } from "./pending-calls.ts";
+
+/** A nearer deadline gets a timer, which costs little: it is that of work in progress. */
+const MIN_SLEEP_MS = 5;
+
+export class Sleep {
+  readonly #node: ControllerNode;
+  readonly #calls: PendingCalls;
+  readonly #connections: Connections;
+  #canNodeSleep = false;
+
+  constructor(node: ControllerNode, calls: PendingCalls, connections: Connections) {
+    this.#node = node;
+    this.#calls = calls;
+    this.#connections = connections;
+  }
+
+  /** To be called at the end of each transaction. `tickMs` is the time of the next tick. */
+  onTransaction(tickMs: number, nowMs: number): void {
+    this.#canNodeSleep = tickMs > nowMs && this.#node.canSleep?.(nowMs) === true;
+  }
+
+  /** Returns whether the controller can sleep. If so, its bridges are now asked to wake it. */
+  tryToBegin(tickMs: number, nowMs: number): boolean {
+    if (!this.#canNodeSleep || !this.#calls.isEmpty) return false;
+    return tickMs - nowMs > MIN_SLEEP_MS && this.#connections.askForWakes();
+  }
+}
