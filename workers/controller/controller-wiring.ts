@@ -10,7 +10,6 @@ import { Connections } from "./connections/connections.ts";
 import { ListenerChecker } from "./connections/listener-checker.ts";
 import { abortObject } from "./faults/abort-object.ts";
 import { FaultReports } from "./faults/fault-reports.ts";
-import { openNode } from "./open-node.ts";
 import { Parking, type ParkingOptions } from "./parking/parking.ts";
 import { resetCallDepthIfExceeded } from "./peers/call-depth.ts";
 import type { ConnectPeers, PeerConnections } from "./peers/peer-transport.ts";
@@ -27,6 +26,7 @@ import { ProbedCalls } from "./runtime/probed-calls.ts";
 import { Runtime } from "./runtime/runtime.ts";
 import { Sleep } from "./runtime/sleep.ts";
 import { Ticks } from "./runtime/ticks.ts";
+import { startNode } from "./start-node.ts";
 
 /** The parts of a controller that differ between hosts and tests. */
 export interface ControllerFactories {
@@ -75,7 +75,7 @@ export function wireController(
     queueMicrotask(() => onEvent({ kind: "disconnected", connectionId, limit }));
   const connections = new Connections(config, onEvicted, isolateMemory);
 
-  const node = openNode(context, options.createNode, {
+  const node = startNode(context, options.createNode, {
     nowMs: clock.nowMs(),
     properties,
     isolateMemory,

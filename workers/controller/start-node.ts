@@ -13,7 +13,7 @@ type SharedOptions = Pick<
 >;
 
 /** Throws if the database cannot be used, and then leaves it unchanged. */
-export function openNode(
+export function startNode(
   { ctx, env, controllerId, faults }: ControllerContext,
   createNode: NodeFactory,
   shared: SharedOptions,
