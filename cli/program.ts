@@ -7,8 +7,8 @@ import { addAccessCommands } from "./access/access-commands.ts";
 import { defineBridgeCommand } from "./bridge/bridge-command.ts";
 import { withConventions } from "./command/command-tree.ts";
 import { KafkaStyleCommand } from "./command/kafka-spellings.ts";
+import { addDeployCheckCommand } from "./deploy/check-command.ts";
 import { addClusterCommands } from "./deploy/cluster-commands.ts";
-import { addDeployCommands } from "./deploy/deploy-commands.ts";
 import { addDevCommand } from "./deploy/dev-command.ts";
 import { addDoctorCommand } from "./doctor/doctor-command.ts";
 import { addElectionCommands } from "./elections/election-commands.ts";
@@ -66,7 +66,7 @@ export function createProgram(): Command {
   addDoctorCommand(program);
   addTransferCommands(program);
   addMigrateCommand(program);
-  addDeployCommands(program);
+  addDeployCheckCommand(program);
   addSmokeTestCommand(program);
   addCompletionCommand(program);
   for (const command of program.commands) {

@@ -14,8 +14,7 @@ import { stopSignal } from "../command/stop-signal.ts";
 import type { LogFormat } from "../server/event-lines.ts";
 import { logMessage } from "../server/log-message.ts";
 import { wranglerFilter } from "./dev-output.ts";
-import { readDeployment } from "./worker-configs.ts";
-import { wranglerPath } from "./wrangler.ts";
+import { readDeploymentVars, wranglerPath } from "./wrangler.ts";
 
 export function addDevCommand(program: Command): void {
   program
@@ -73,8 +72,8 @@ function forward(stream: Readable, format: LogFormat, print: (line: string) => v
 
 /** The request equals the first one of the README. With another id, a reader who sends both would get 409. */
 async function printNextSteps(origin: string): Promise<void> {
-  const deployment = await readDeployment().catch(() => null);
-  const url = origin + rootPathOf(deployment?.vars);
+  const vars = await readDeploymentVars().catch(() => undefined);
+  const url = origin + rootPathOf(vars);
   const lines = [
     "",
     "To create a cluster, run this in a second terminal, in the same folder:",

@@ -1,11 +1,15 @@
-// Runs Wrangler, which is a development dependency: a quorum on this machine does not need it.
+// Finds Wrangler and reads its configuration. It is a development dependency: a quorum on this
+// machine does not need it.
 
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { accessSync } from "node:fs";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
-import { isJson } from "../command/output.ts";
+import { type DeploymentVars, deploymentProblem } from "../../workers/bindings/placement.ts";
+
+interface WranglerConfig {
+  readonly vars?: DeploymentVars;
+  readonly durable_objects?: { readonly bindings?: readonly { readonly name: string }[] };
+}
 
 const NEEDS_WRANGLER =
   "This command needs Wrangler, and a wrangler.toml in the current folder. Run it in a project like examples/cloudflare, or in the top folder of a clone of Quorate with `npm run quorate --`.";
@@ -30,28 +34,19 @@ function findWrangler(): { readonly path: string; readonly engines: { readonly n
   }
 }
 
-/** Runs Wrangler on this terminal. Throws if it fails. */
-export async function runWrangler(args: readonly string[]): Promise<void> {
-  const [status] = await once(
-    spawn(process.execPath, [wranglerPath(), ...args], {
-      stdio: ["inherit", isJson() ? process.stderr : "inherit", "inherit"],
-    }),
-    "exit",
-  );
-  if (status !== 0)
-    throw new Error(`wrangler ${args.join(" ")} failed. No further Worker was deployed.`);
-}
-
-/** Whether the account has the Worker of a configuration file. Throws if Wrangler cannot tell. */
-export async function isDeployed(configPath: string): Promise<boolean> {
-  const args = [wranglerPath(), "deployments", "list", "--config", configPath];
-  const child = spawn(process.execPath, args, { stdio: ["ignore", "ignore", "pipe"] });
-  const [chunks, [status]] = await Promise.all([child.stderr.toArray(), once(child, "exit")]);
-  const errors = Buffer.concat(chunks).toString();
-  // The code of Cloudflare's API for an unknown Worker.
-  if (status === 0 || errors.includes("10007")) return status === 0;
-  process.stderr.write(errors);
-  throw new Error(
-    "Cannot list the Workers of the account. Run `npx wrangler login`, or try with --dry-run.",
-  );
+/**
+ * Returns the variables of wrangler.toml in the current folder. Throws for an invalid variable,
+ * without the binding REGISTRY, and like `wranglerPath`.
+ */
+export async function readDeploymentVars(): Promise<DeploymentVars> {
+  wranglerPath();
+  const { experimental_readRawConfig: readConfig } = await import("wrangler");
+  const { vars = {}, durable_objects: objects }: WranglerConfig = readConfig({
+    config: "wrangler.toml",
+  }).rawConfig;
+  const problem = deploymentProblem(vars);
+  if (problem !== null) throw new Error(`wrangler.toml: ${problem}`);
+  if (!objects?.bindings?.some(({ name }) => name === "REGISTRY"))
+    throw new Error("wrangler.toml: the Durable Object binding REGISTRY is missing");
+  return vars;
 }

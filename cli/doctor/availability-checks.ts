@@ -87,7 +87,7 @@ export function checkIsolates({ diagnostics }: MeasuredFacts): Outcome {
   const remedy =
     host === "start"
       ? "Use `quorate controller` (docs/operating/machines.md)."
-      : "Use separate Workers (docs/operating/cloudflare.md), or voters in different regions.";
+      : "Put the voters in different regions (docs/operating/voters.md).";
   const shared = groupsOf(placement)
     .filter(({ ids }) => ids.length > 1)
     .map(({ ids }) =>

@@ -137,10 +137,6 @@ quorate migrate import /var/lib/kafka/controller-1 --output controllers
 quorate migrate export metadata.backup --output controllers
 quorate deploy check
 quorate smoke-test --url https://quorate.example.workers.dev
-quorate deploy single
-quorate deploy init --dry-run
-quorate deploy gateway
-quorate deploy controllers --url https://gateway.example
 quorate cluster create staging --size 1 --url https://gateway.example
 quorate cluster list --url https://gateway.example
 quorate cluster describe staging --url https://gateway.example

@@ -378,25 +378,6 @@ export class BrokersEndpoints extends Area {
   }
 
   /**
-   * Decommission a broker. Starts an operation that moves all replicas to other brokers. It
-   * neither stops nor unregisters a broker. To accept a risk, use POST operations.
-   * @returns Started.
-   */
-  decommission(
-    brokerId: number,
-    options: common.CallOptions & {
-      /** Only false is allowed. Default: false. */
-      readonly shouldShutdown?: boolean | undefined;
-    } = {},
-  ): Promise<ApiResponse<types.KafkaBrokerRemoval>> {
-    return this.calls.call(
-      "decommissionBroker",
-      { params: { broker_id: brokerId }, query: { should_shutdown: options.shouldShutdown } },
-      options,
-    );
-  }
-
-  /**
    * List the partitions with a replica on a broker.
    * @returns A page of partitions, ordered by topic id.
    */
@@ -486,44 +467,6 @@ export class BrokersEndpoints extends Area {
     options: common.CallOptions = {},
   ): Promise<ApiResponse<null>> {
     return this.calls.call("recommissionBrokers", { body: { broker_ids: brokerIds } }, options);
-  }
-
-  /**
-   * Decommission several brokers. Starts an operation that moves all replicas to other
-   * brokers. It neither stops nor unregisters a broker. To accept a risk, use POST operations.
-   * @returns Started.
-   */
-  decommissionMany(
-    brokerIds: types.DecommissionBrokersRequest["broker_ids"],
-    options: common.CallOptions & {
-      /** Only false is allowed. Default: false. */
-      readonly shouldShutdown?: boolean | undefined;
-    } = {},
-  ): Promise<ApiResponse<types.KafkaBrokerRemovalList>> {
-    return this.calls.call(
-      "decommissionBrokers",
-      { query: { should_shutdown: options.shouldShutdown }, body: { broker_ids: brokerIds } },
-      options,
-    );
-  }
-
-  /**
-   * List the brokers that the latest operation decommissions.
-   * @returns A task for each broker.
-   */
-  listTasks(options: common.ReadOptions = {}): Listing<types.KafkaBrokerTaskList> {
-    return this.calls.list("listBrokerTasks", {}, options);
-  }
-
-  /**
-   * Describe the decommission of a broker.
-   * @returns The task. It exists until the next operation starts.
-   */
-  getTask(
-    brokerId: number,
-    options: common.ReadOptions = {},
-  ): Promise<ApiResponse<types.KafkaBrokerTask>> {
-    return this.calls.call("getBrokerTask", { params: { broker_id: brokerId } }, options);
   }
 }
 

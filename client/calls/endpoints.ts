@@ -28,7 +28,6 @@ const REPEATABLE: readonly EndpointId[] = [
   "resumeOperation",
   "cancelOperation",
   "throttleOperation",
-  "decommissionBrokers",
   "recommissionBrokers",
   "sendHeartbeat",
   "changeIsrs",

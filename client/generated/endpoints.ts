@@ -54,7 +54,6 @@ export interface Responses {
   registerBroker: types.KafkaBrokerRegistration;
   unregisterBroker: types.KafkaBrokerUnregistration;
   getBroker: types.KafkaBroker;
-  decommissionBroker: types.KafkaBrokerRemoval;
   listBrokerPartitions: types.KafkaPartitionList;
   listBrokerReplicas: types.KafkaReplicaList;
   sendHeartbeat: types.KafkaBrokerHeartbeat;
@@ -112,9 +111,6 @@ export interface Responses {
   cancelOperation: types.KafkaOperation;
   throttleOperation: types.KafkaOperation;
   recommissionBrokers: null;
-  decommissionBrokers: types.KafkaBrokerRemovalList;
-  listBrokerTasks: types.KafkaBrokerTaskList;
-  getBrokerTask: types.KafkaBrokerTask;
   listAccessTokens: types.KafkaAccessTokenList;
   createAccessToken: types.KafkaAccessTokenShown;
   getAccessToken: types.KafkaAccessToken;
@@ -321,10 +317,6 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
     method: "GET",
     path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}",
     takesOffset: true,
-  },
-  decommissionBroker: {
-    method: "DELETE",
-    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}",
   },
   listBrokerPartitions: {
     method: "GET",
@@ -584,17 +576,6 @@ export const ENDPOINTS: Readonly<Record<keyof Responses, EndpointDeclaration>> =
   recommissionBrokers: {
     method: "POST",
     path: "/kafka/v3/clusters/{cluster_id}/brokers:recommission",
-  },
-  decommissionBrokers: { method: "POST", path: "/kafka/v3/clusters/{cluster_id}/brokers:delete" },
-  listBrokerTasks: {
-    method: "GET",
-    path: "/kafka/v3/clusters/{cluster_id}/brokers/-/tasks",
-    takesOffset: true,
-  },
-  getBrokerTask: {
-    method: "GET",
-    path: "/kafka/v3/clusters/{cluster_id}/brokers/{broker_id}/tasks/remove-broker",
-    takesOffset: true,
   },
   listAccessTokens: {
     method: "GET",

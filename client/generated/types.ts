@@ -1544,64 +1544,6 @@ export interface KafkaReassignmentPlan {
   readonly warnings: readonly string[];
 }
 
-export interface KafkaBrokerRemoval {
-  /** The type of this object. */
-  readonly kind: "KafkaBrokerRemoval";
-  /** The links of this object. */
-  readonly metadata: ResourceMetadata;
-  /** The id of the cluster. */
-  readonly cluster_id: string;
-  /** The id of the broker. */
-  readonly broker_id: number;
-  readonly broker: Relationship;
-  readonly broker_task: Relationship;
-}
-
-export interface KafkaBrokerRemovalList {
-  /** The type of this object. */
-  readonly kind: "KafkaBrokerRemovalList";
-  /** The links of this object. */
-  readonly metadata: ListMetadata;
-  /** The items. */
-  readonly data: readonly KafkaBrokerRemoval[];
-}
-
-export interface KafkaBrokerTask {
-  /** The type of this object. */
-  readonly kind: "KafkaBrokerTask";
-  /** The links of this object. */
-  readonly metadata: ResourceMetadata;
-  /** The id of the cluster. */
-  readonly cluster_id: string;
-  /** The id of the broker. */
-  readonly broker_id: number;
-  /** The type of the task. */
-  readonly task_type: "remove-broker";
-  /** The state of the task. FAILED means that the operation was cancelled. */
-  readonly task_status: "IN_PROGRESS" | "SUCCESS" | "FAILED";
-  /** Always false, because Quorate stops no broker. */
-  readonly shutdown_scheduled: boolean;
-  /** The state of each part of the task. */
-  readonly sub_task_statuses: {
-    /** The state of the moves. */
-    readonly partition_reassignment_status: "IN_PROGRESS" | "COMPLETED" | "CANCELED";
-  };
-  /** The start of the operation, in the format of RFC 3339. */
-  readonly created_at: string;
-  /** The end of the operation, or its start until then, in the format of RFC 3339. */
-  readonly updated_at: string;
-  readonly broker: Relationship;
-}
-
-export interface KafkaBrokerTaskList {
-  /** The type of this object. */
-  readonly kind: "KafkaBrokerTaskList";
-  /** The links of this object. */
-  readonly metadata: ListMetadata;
-  /** The items. */
-  readonly data: readonly KafkaBrokerTask[];
-}
-
 export interface KafkaGroupConfig {
   /** The type of this object. */
   readonly kind: "KafkaGroupConfig";
@@ -3275,16 +3217,6 @@ export interface ThrottleOperationRequest {
  */
 export interface RecommissionBrokersRequest {
   /** The brokers that may get replicas again. */
-  readonly broker_ids: readonly number[];
-}
-
-/**
- * The request body of decommissionBrokers ("Decommission several brokers"). Starts an
- * operation that moves all replicas to other brokers. It neither stops nor unregisters a
- * broker. To accept a risk, use POST operations.
- */
-export interface DecommissionBrokersRequest {
-  /** The brokers to decommission. */
   readonly broker_ids: readonly number[];
 }
 

@@ -50,7 +50,6 @@ export function readMetrics(source: MetricsSource, nowMs: number): ControllerFac
   const { parts } = source;
   return {
     isActive: parts?.leadership.isActive ?? false,
-    deploymentId: parts?.settings.config.deploymentId ?? 0,
     lastAppliedTimestampMs: parts === null ? -1 : lastTimestampMs(parts.metadata),
     nowMs,
     stalenessMs: parts?.readSource.stalenessMs(nowMs) ?? undefined,

@@ -195,7 +195,7 @@ test.each([
   expect(existsSync(join(cwd, "new"))).toBe(false);
 });
 
-test.each(["dev", "deploy init"])("quorate %s says that it needs a clone", async (command) => {
+test.each(["dev", "deploy check"])("quorate %s says that it needs a clone", async (command) => {
   await expect(run(join(installed, ".bin/quorate"), command.split(" "))).rejects.toMatchObject({
     code: 1,
     stderr: expect.stringContaining("This command needs Wrangler, and a wrangler.toml"),

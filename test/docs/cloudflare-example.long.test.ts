@@ -21,7 +21,7 @@ test("the example builds, serves the console and a cluster with a bridge, and re
   cpSync(join(ROOT, "examples/cloudflare"), cwd, { recursive: true });
   renameSync(await packTarball(testFolder()), join(cwd, "quorate.tgz"));
   await run("npm", "install", "--prefix", cwd, "--prefer-offline", "--no-audit");
-  expect(await quorate("deploy", "single", "--dry-run")).toContain(
+  expect(await run("npx", "wrangler", "deploy", "--dry-run")).toContain(
     "env.CONTROLLER (ControllerObject)",
   );
 

@@ -10,7 +10,7 @@ import { startBrokerLoad } from "../support/broker-load.ts";
 import { MAIN, quorate, runUntil } from "../support/command.ts";
 import { voterCommands } from "../support/voter-changes.ts";
 import { startPrintedBroker } from "./printed-broker.ts";
-import { OFFLINE, project, serve } from "./wrangler-project.ts";
+import { project, serve } from "./wrangler-project.ts";
 
 const TIMEOUT_MS = 900_000;
 
@@ -50,7 +50,7 @@ test(
   "a broker keeps running while one voter grows to 3, all are replaced, and they grow to 5 and shrink to 1",
   async () => {
     const cwd = project(1);
-    const deployment = await serve(cwd, ["wrangler.toml"]);
+    const deployment = await serve(cwd);
     const { client } = clientOf(deployment);
     const { value: token } = await client.accessTokens.create({ principal: "Broker:bridge" });
     writeFileSync(join(cwd, "token"), token.access_token);
@@ -103,19 +103,14 @@ test(
 );
 
 test(
-  "separate Workers hold added voters, which a new gateway finds",
+  "requests for unknown voters create no object, and a restarted gateway finds the added voters",
   async () => {
-    const cwd = project(3);
-    quorate(["deploy", "init", "--dry-run"], { cwd, env: OFFLINE });
-    const workers = [1, 2, 3].map((id) => `quorate-controller-${id}`);
-    const configs = ["quorate-gateway", ...workers].map((name) => `.wrangler/workers/${name}.json`);
-    const deployment = await serve(cwd, configs);
+    const deployment = await serve(project(3));
     const { client, env } = clientOf(deployment);
     const { changes, placed, voters, lines } = voterCommands(client);
     for (const id of [1, 2, 3]) await changes.replace(id, id + 3);
-    // The first Worker also has the list of the added controllers.
-    const objects = [workers[0], ...workers.flatMap((name) => [name, name])];
-    expect(deployment.objects()).toEqual(objects);
+    // One more object has the list of the added controllers.
+    expect(deployment.countObjects()).toBe(7);
 
     const headers = { Authorization: `Bearer ${env.QUORATE_TOKEN}` };
     expect((await fetch(`${deployment.url}/controllers/9/kafka`, { headers })).status).toBe(404);
@@ -128,7 +123,7 @@ test(
     await expect(placed({ region: "apac" }).add(1)).rejects.toThrow(
       "exists in weur, and cannot move to apac",
     );
-    expect(deployment.objects()).toEqual(objects);
+    expect(deployment.countObjects()).toBe(7);
 
     await deployment.restart();
     expect(await voters()).toBe("4:3 5:0 6:1");

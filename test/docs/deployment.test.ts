@@ -73,7 +73,7 @@ async function joinStockBroker(url: string, tokenFile: string): Promise<void> {
 
 test("anonymous requests create no controller; then the documented requests get their responses, and one controller serves a stock broker through the bridge as one file", async () => {
   const cwd = project(3);
-  const deployment = await serve(cwd, ["wrangler.toml"]);
+  const deployment = await serve(cwd);
   expect(await scan(deployment.url)).toEqual([
     "/",
     "/kafka/v3/clusters",
@@ -86,10 +86,10 @@ test("anonymous requests create no controller; then the documented requests get 
     encoding: "utf8",
   });
   expect(JSON.parse(document).openapi).toBe("3.1.0");
-  expect(deployment.objects()).toEqual([]);
+  expect(deployment.countObjects()).toBe(0);
   const tokenFile = join(cwd, "bridge.token");
   deployment.createCluster("stock", "--size", "1", "--bridge-token-file", tokenFile);
-  expect(deployment.objects()).toEqual(["quorate"]);
+  expect(deployment.countObjects()).toBe(1);
 
   const { port } = new URL(deployment.url);
   await sendReadmeRequests(cwd, port);

@@ -150,7 +150,7 @@ test("an operation fires an alert once the destination of a move is gone, and no
   const gateway = await healthy(LiveGateway.formatted(7, { controllers: [1], properties }));
   await gateway.ask("POST", "/topics", { topic_name: "t" });
   await gateway.join(12);
-  await gateway.ask("DELETE", "/brokers/11");
+  await gateway.ask("POST", "/operations", { goal: "decommission", broker_ids: [11] });
   gateway.cluster.run(610_000);
   const copying = await seriesOf("copying", gateway);
   expect(copying.find(({ series }) => series.includes("slow_moves"))?.values).toBe("1+0x20");

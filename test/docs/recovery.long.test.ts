@@ -74,7 +74,7 @@ test("a data folder continues from its last voter, at the ports that the brokers
 
 test("a new deployment continues from the last object of the former one", async () => {
   const cwd = project(3);
-  const former = await serve(cwd, ["wrangler.toml"]);
+  const former = await serve(cwd);
   const env = former.createCluster();
   const ports = await replaceVoters(
     new QuorateClient({ url: former.url, token: env.QUORATE_TOKEN }),
@@ -88,7 +88,7 @@ test("a new deployment continues from the last object of the former one", async 
     for (const path of databases.slice(1)) removeDatabase(path);
   });
 
-  const next = await serve(project(3), ["wrangler.toml"]);
+  const next = await serve(project(3));
   const args = ["recover", former.url, "--url", next.url, ...ACCEPT];
   const {
     status,

@@ -4,13 +4,11 @@ import { expect, test } from "vitest";
 import { MAIN, quorate, runUntil, testFolder } from "../support/command.ts";
 import { freeTriple } from "../support/free-triple.ts";
 import { startPrintedBroker } from "./printed-broker.ts";
-import { OFFLINE, project, serve } from "./wrangler-project.ts";
+import { project, serve } from "./wrangler-project.ts";
 
 test("two clusters of one deployment each serve a stock broker through their bridge", async () => {
   const cwd = project(3);
-  const deployed = quorate(["deploy", "single", "--dry-run"], { cwd, env: OFFLINE });
-  expect(deployed.status, deployed.stderr).toBe(0);
-  const { url } = await serve(cwd, ["wrangler.toml"]);
+  const { url } = await serve(cwd);
   for (const name of ["default", "staging"]) {
     const file = `${name}.token`;
     const options = ["--url", url, "--kafka-port", `${await freeTriple()}`];

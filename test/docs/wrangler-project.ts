@@ -1,4 +1,4 @@
-/** A project in a test folder, and its Workers under `wrangler dev`. */
+/** A project in a test folder, and its Worker under `wrangler dev`. */
 
 import { globSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -22,15 +22,12 @@ export function project(controllerCount: number): string {
   return cwd;
 }
 
-/** Runs Workers, of which the first is the gateway. */
-export async function serve(cwd: string, configs: readonly string[]) {
+/** Runs the Worker of a project. */
+export async function serve(cwd: string) {
   const port = await freeTriple();
   const env = { ...OFFLINE, QUORATE_URL: `http://127.0.0.1:${port}`, BOOTSTRAP_TOKEN: newSecret() };
-  writeFileSync(
-    join(cwd, configs[0] ?? "", "../.dev.vars"),
-    `BOOTSTRAP_TOKEN=${env.BOOTSTRAP_TOKEN}`,
-  );
-  const options = `--ip 127.0.0.1 --port ${port} --inspector-port ${port + 1} --persist-to state -c ${configs.join(" -c ")}`;
+  writeFileSync(join(cwd, ".dev.vars"), `BOOTSTRAP_TOKEN=${env.BOOTSTRAP_TOKEN}`);
+  const options = `--ip 127.0.0.1 --port ${port} --inspector-port ${port + 1} --persist-to state`;
   const run = () =>
     runUntil([wranglerPath(), "dev", ...options.split(" ")], "Ready on", { cwd, env });
   let wrangler = await run();
@@ -45,11 +42,11 @@ export async function serve(cwd: string, configs: readonly string[]) {
     },
     url: env.QUORATE_URL,
     bootstrapToken: env.BOOTSTRAP_TOKEN,
-    /** The folder of each object's database names its Worker. */
-    objects: () =>
-      globSync("state/v3/do/*/*.sqlite", { cwd })
-        .flatMap((path) => /([^/]+)-ControllerObject\/\w{64}\./.exec(path)?.[1] ?? [])
-        .sort(),
+    /** The objects of the controllers' class that have a database. */
+    countObjects: () =>
+      globSync("state/v3/do/*/*.sqlite", { cwd }).filter((path) =>
+        /-ControllerObject\/\w{64}\./.test(path),
+      ).length,
     createCluster(...args: readonly string[]) {
       const command = ["cluster", "create", ...args, "--kafka-port", `${kafkaPort}`];
       return { ...env, QUORATE_TOKEN: quorate(command, { env }).stdout };

@@ -18,7 +18,6 @@ const LATENCY = { averageMs: 0, maxMs: 0 };
 /** The type makes the compiler ask for each new value. */
 const FACTS: Required<ControllerFacts> = {
   isActive: true,
-  deploymentId: 0,
   lastAppliedTimestampMs: 0,
   nowMs: 0,
   stalenessMs: 0,

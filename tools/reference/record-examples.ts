@@ -77,7 +77,7 @@ async function recordCluster(gateway: LiveGateway): Promise<void> {
   ).access_token;
   await send("transferLeadership", { body: { controller_id: (gateway.cluster.leader() % 3) + 1 } });
   const registrations = [];
-  for (const broker_id of [101, 102, 104]) {
+  for (const broker_id of [101, 102]) {
     const listeners = [{ name: "PLAINTEXT", host: `broker-${broker_id}.example.com`, port: 9092 }];
     const { broker_epoch, log_dirs } = await send("registerBroker", {
       body: { broker_id, listeners },
@@ -99,8 +99,6 @@ async function recordCluster(gateway: LiveGateway): Promise<void> {
   await asBroker("assignDirectories", { partitions: [{ ...place, directory_id }] });
   await asBroker("allocateProducerIds");
   await send("deleteTopic", { params: { topic_name: "payments" } });
-  await send("startOperation", { body: { goal: "rebalance", validate_only: true } });
-  await send("decommissionBrokers", { body: { broker_ids: [104] } });
   gateway.cluster.run(1000);
   await gateway.makeToken("User:alice");
   for (const example of EXAMPLES) await record(gateway, example);

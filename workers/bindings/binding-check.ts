@@ -1,7 +1,6 @@
 // Names the mistakes in the configuration of a Worker that runs Quorate on Cloudflare or under Miniflare.
 
 import type { Env } from "./env.ts";
-import { controllerIds } from "./placement.ts";
 
 // Without it, a later module fails while it loads.
 if (typeof WeakRef === "undefined")
@@ -16,9 +15,7 @@ type ObjectBinding = keyof typeof CLASSES;
 /** The first mistake that shows without a call to a Durable Object; null if there is none. */
 export function bindingProblem(env: Env): string | null {
   if (!isNamespace(env.REGISTRY)) return missing("REGISTRY");
-  const hasOwnBinding = (id: number): boolean => isNamespace(env[`CONTROLLER_${id}`]);
-  if (!isNamespace(env.CONTROLLER) && !controllerIds(env).every(hasOwnBinding))
-    return missing("CONTROLLER");
+  if (!isNamespace(env.CONTROLLER)) return missing("CONTROLLER");
   if (BASE_PATH.test(env.QUORATE_BASE_PATH ?? "")) return null;
   return `Invalid QUORATE_BASE_PATH=${env.QUORATE_BASE_PATH}: expected a path such as /quorate, without a slash at its end.`;
 }

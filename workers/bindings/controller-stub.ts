@@ -9,7 +9,7 @@ import { hostOf, isCloudflare } from "./host.ts";
 
 import { hostFaultsOf } from "./host-faults.ts";
 import { knownControllers } from "./known-controllers.ts";
-import { controllerIds, homeOf, stubOptions } from "./placement.ts";
+import { controllerIds, stubOptions } from "./placement.ts";
 import { newestVoterIds } from "./voter-view.ts";
 
 /** The name of a controller's Durable Object. */
@@ -43,15 +43,13 @@ export function localController(
   region?: string,
 ): DurableObjectStub {
   const name = objectName(env, controllerName(controllerId));
-  return namespaceOf(env, controllerId).getByName(name, stubOptions(env, controllerId, region));
+  return namespaceOf(env).getByName(name, stubOptions(env, controllerId, region));
 }
 
-/** The Durable Objects of the Worker that runs a controller. */
-export function namespaceOf(env: Env, controllerId: number): DurableObjectNamespace {
-  const home = homeOf(env.CLUSTER?.deployment ?? env, controllerId);
-  const namespace = env[`CONTROLLER_${home}`] ?? env.CONTROLLER;
-  if (namespace === undefined)
-    throw new Error(`Cannot call controller ${controllerId}: no binding`);
+/** The Durable Objects of the controllers, in the jurisdiction of the cluster. */
+export function namespaceOf(env: Env): DurableObjectNamespace {
+  const namespace = env.CONTROLLER;
+  if (namespace === undefined) throw new Error("Cannot call a controller: no binding");
   const jurisdiction = env.CLUSTER?.record?.jurisdiction;
   return jurisdiction ? namespace.jurisdiction(jurisdiction) : namespace;
 }

@@ -1,5 +1,5 @@
-// The bindings of the Worker. By default all controllers are Durable Objects of this Worker; CONTROLLER_<id> binds one of another
-// Worker. The documented bindings are in `worker.d.ts`, and the variables of the local hosts in `host.ts`.
+// The bindings of the Worker. The documented ones are in `worker.d.ts`, and the variables of the
+// local hosts in `host.ts`.
 
 import type { ClusterRecord } from "./cluster-record.ts";
 import { isCloudflare } from "./host.ts";
@@ -19,7 +19,6 @@ export interface ClusterScope {
 export interface Env extends Partial<QuorateEnv> {
   /** No binding: `clusterEnv` adds it. */
   CLUSTER?: ClusterScope;
-  [controller: `CONTROLLER_${number}`]: DurableObjectNamespace;
   /** More properties, as a JSON object that may contain secrets. The gateway does not read them. */
   SECRET_PROPERTIES?: string;
 }

@@ -52,10 +52,10 @@ function isCount(count: number): boolean {
 }
 
 /**
- * The first voter whose Worker and default region a controller has. Later ids take them in turn: with 1, 2 and 3, controller 4
- * has those of 1. This must never change, because each Worker has its own objects.
+ * The first voter whose default region a controller has. Later ids take the regions in turn: with
+ * 1, 2 and 3, controller 4 has that of 1.
  */
-export function homeOf(vars: DeploymentVars, controllerId: number): number {
+function homeOf(vars: DeploymentVars, controllerId: number): number {
   const ids = controllerIds(vars);
   if (ids.includes(controllerId)) return controllerId;
   return ids.at((controllerId - (ids[0] ?? 0)) % ids.length) ?? controllerId;

@@ -2,13 +2,11 @@
 
 import { backupRoutes } from "./routes/backups.ts";
 import { brokerConfigRoutes } from "./routes/broker-configs.ts";
-import { brokerRemovalRoutes } from "./routes/broker-removals.ts";
 import { brokerReplicaRoutes } from "./routes/broker-replicas.ts";
 import { brokerSessionRoutes } from "./routes/broker-sessions.ts";
 import { brokerRoutes } from "./routes/brokers.ts";
 import { clusterHealthRoutes } from "./routes/cluster-health.ts";
 import { clusterRoutes } from "./routes/clusters.ts";
-import { dataPlaneRoutes } from "./routes/data-plane.ts";
 import { documentOf } from "./routes/documents.ts";
 import { electionRoutes } from "./routes/elections.ts";
 import { featureRoutes } from "./routes/features.ts";
@@ -66,7 +64,6 @@ export const CLUSTER_ROUTES: readonly Route[] = [
   ...electionRoutes,
   ...planRoutes,
   ...operationRoutes,
-  ...brokerRemovalRoutes,
   ...accessTokenRoutes,
   ...aclRoutes,
   ...scramRoutes,
@@ -74,7 +71,6 @@ export const CLUSTER_ROUTES: readonly Route[] = [
   ...featureRoutes,
   ...snapshotRoutes,
   ...backupRoutes,
-  ...dataPlaneRoutes,
   ...healthRoutes,
   ...metricsRoutes,
 ];

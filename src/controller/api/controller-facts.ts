@@ -120,8 +120,6 @@ export interface RuntimeFacts {
 
 export interface ControllerFacts {
   readonly isActive: boolean;
-  /** The property quorate.deployment.id; 0 without it, and until the controller is formatted. */
-  readonly deploymentId: number;
   /** The timestamp of the last batch in the log, which is always applied; -1 when the log is empty. */
   readonly lastAppliedTimestampMs: number;
   readonly nowMs: number;

@@ -77,8 +77,6 @@ export interface ControllerConfig {
    * quorate.idempotency.max.bytes: the total size from which on no more are stored. One principal can use a quarter of it.
    */
   readonly idempotencyMaxBytes: number;
-  /** quorate.deployment.id: only reported as a metric, from which a deployment learns that its code runs. */
-  readonly deploymentId: number;
   /** The timeouts and limits of `controller.quorum.*`. */
   readonly timing: RaftTiming;
   /** quorate.broker.truncation.enable: whether brokers with metadata that the quorum lacks are told to discard it. */
@@ -127,7 +125,6 @@ export interface SnapshotConfig {
 }
 
 export const CLIENT_BUFFER_PROPERTY = "quorate.client.buffer.max.bytes";
-export const DEPLOYMENT_ID_PROPERTY = "quorate.deployment.id";
 /** Read by the gateway only. */
 const ADDRESS_HEADER = "quorate.http.client.address.header";
 const NEVER = Number.POSITIVE_INFINITY;
@@ -177,7 +174,6 @@ export function controllerConfig(given: Readonly<Record<string, string>> = {}): 
     connections: connectionConfig(properties),
     idempotencyMaxAnswers: integer("quorate.idempotency.max.answers"),
     idempotencyMaxBytes: integer("quorate.idempotency.max.bytes"),
-    deploymentId: integer(DEPLOYMENT_ID_PROPERTY),
     timing: quorumTiming(properties),
     brokerTruncationEnable: flag("quorate.broker.truncation.enable"),
     survivorElectionEnable: flag("quorate.survivor.election.enable"),

@@ -158,13 +158,10 @@ test("each read of the cluster succeeds or names what is missing, and states the
     {
       "checkStop": 400,
       "downloadControllerCopy": 404,
-      "getBrokerTask": 404,
       "getDiff": 400,
-      "getPartitionOffsets": 501,
       "getQuorumDiagnostics": 501,
       "getReassignment": 404,
       "getVerification": 501,
-      "listConsumerGroups": 501,
       "listHistory": 400,
       "listPartitionsByState": 400,
     }

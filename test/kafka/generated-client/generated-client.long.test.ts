@@ -27,7 +27,7 @@ const LIBRARIES = [
 /** The examples that create what the reads need. */
 const CHANGES =
   `createTopic startReassignment setTopicConfig setClusterConfig setBrokerConfig setGroupConfig setClientMetricsConfig
-  createAcl setScramCredential alterClientQuotas decommissionBroker startVerification`.split(/\s+/);
+  createAcl setScramCredential alterClientQuotas startOperation startVerification`.split(/\s+/);
 const WIDE_PARTITIONS = 2100;
 
 async function java(
@@ -216,13 +216,7 @@ test("a generated Java client runs a broker, calls every read, and downloads a b
   const resultOf = (id: string) => results[reads.findIndex((one) => one.operationId === id)];
   expect(
     results.map(({ status, failure }, index) => [reads[index]?.operationId, status, failure]),
-  ).toEqual(
-    reads.map(({ operationId, responses }) => [
-      operationId,
-      200 in responses ? 200 : 501,
-      undefined,
-    ]),
-  );
+  ).toEqual(reads.map(({ operationId }) => [operationId, 200, undefined]));
   for (const [index, { operationId, responses }] of reads.entries()) {
     const [mediaType] = Object.keys(responses[200]?.content ?? {});
     const [{ file, value }, sent] = [results[index], Buffer.concat(proxy.bodies[index]!)];

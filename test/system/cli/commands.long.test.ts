@@ -22,8 +22,8 @@ const DEMO = [
   "--property=broker.session.timeout.ms=20000",
 ];
 
-/** Those that run Wrangler. test/docs covers them without `--json`. */
-const NOT_RUN = ["deploy single", "deploy init", "deploy gateway", "deploy controllers", "dev"];
+/** It runs Wrangler. test/docs covers it without `--json`. */
+const NOT_RUN = ["dev"];
 const linesWithJson: string[] = [];
 
 function session(env: Readonly<Record<string, string>>, cwd = testFolder()) {
@@ -397,7 +397,7 @@ test("quorate cluster create needs the token of the deployment, and prints that 
   });
   expect(await create(DEPLOYMENT_TOKEN)).toMatchObject({
     status: 0,
-    stderr: expect.stringMatching(/^Cluster default exists already, and keeps its brokers/),
+    stderr: expect.stringMatching(/^Cluster default was created by an earlier command, or by/),
   });
 });
 

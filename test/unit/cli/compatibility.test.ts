@@ -1,14 +1,9 @@
-/** The local hosts and the separate Workers have the settings of wrangler.toml. */
+/** The settings of wrangler.toml on which the local hosts and the guides rely. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { experimental_readRawConfig as readConfig } from "wrangler";
-import {
-  controllerWorkerConfig,
-  gatewayConfig,
-  type WorkerConfig,
-} from "../../../cli/deploy/worker-configs.ts";
 import { COMPATIBILITY } from "../../../host/workerd/process-config.ts";
 
 test("the local hosts use the compatibility date and flags of wrangler.toml", () => {
@@ -21,10 +16,9 @@ test("the local hosts use the compatibility date and flags of wrangler.toml", ()
   });
 });
 
-test("a deployment replaces the code of running objects at once, in both layouts", () => {
+test("a deployment replaces the code of running objects at once", () => {
   const { rawConfig } = readConfig({ config: join(import.meta.dirname, "../../../wrangler.toml") });
-  const single = rawConfig as WorkerConfig;
-  const immediate = { durable_objects: { code_update_strategy: { mode: "immediate" } } };
-  for (const config of [single, gatewayConfig(single), controllerWorkerConfig(single, 1)])
-    expect(config).toMatchObject(immediate);
+  expect(rawConfig).toMatchObject({
+    durable_objects: { code_update_strategy: { mode: "immediate" } },
+  });
 });

@@ -176,22 +176,13 @@ test("the client plans, starts and controls operations", async () => {
     from_replicas: [101],
     to_replicas: [102],
   });
-  for (const start of [
-    () => operations.start(goal),
-    () => brokers.decommission(101),
-    () => brokers.decommissionMany([101]),
-  ]) {
-    await start();
-    expect((await operations.pause()).value).toMatchObject({ ...goal, state: "paused" });
-    expect((await operations.setRate(1024)).value.rate_bytes_per_second).toBe(1024);
-    expect((await operations.resume()).value.state).toBe("running");
-    expect((await brokers.getTask(101)).value.task_status).toBe("IN_PROGRESS");
-    await operations.cancel();
-    gateway.cluster.run(500);
-    expect(await brokers.listTasks().all()).toMatchObject([
-      { broker_id: 101, task_status: "FAILED" },
-    ]);
-  }
+  await operations.start(goal);
+  expect((await operations.pause()).value).toMatchObject({ ...goal, state: "paused" });
+  expect((await operations.setRate(1024)).value.rate_bytes_per_second).toBe(1024);
+  expect((await operations.resume()).value.state).toBe("running");
+  await operations.cancel();
+  gateway.cluster.run(500);
+  expect((await operations.current()).value?.state).toBe("cancelled");
   await brokers.recommission([101]);
 });
 

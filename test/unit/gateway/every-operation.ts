@@ -15,8 +15,6 @@ export interface Example {
 const TOPIC = { topic_name: "orders" };
 const PARTITION = { ...TOPIC, partition_id: 0 };
 const REPLICA = { topic_id: "zdKvEI4lRsWZmUEvvq0fsQ", partition_id: 0 };
-const GROUP = { consumer_group_id: "g" };
-const CONSUMER = { ...GROUP, consumer_id: "c" };
 const CONFIG = { name: "retention.ms" };
 const BROKER_CONFIG = { name: "log.retention.ms" };
 const ACL = {
@@ -166,14 +164,10 @@ const WRITTEN: readonly Example[] = [
     body: { data: [{ topic_name: "orders", partition_id: 0, replicas: null }] },
   },
   { operationId: "electLeaders", body: { election_type: "PREFERRED", partitions: [PARTITION] } },
-  { operationId: "decommissionBroker", params: { broker_id: 102 }, status: 202 },
-  { operationId: "getBrokerTask", params: { broker_id: 102 } },
-  { operationId: "listBrokerTasks" },
-  { operationId: "decommissionBrokers", body: { broker_ids: [101] }, status: 400 },
+  { operationId: "startOperation", body: { goal: "decommission", broker_ids: [102] }, status: 202 },
   { operationId: "pauseOperation" },
   { operationId: "throttleOperation", body: { rate_bytes_per_second: 1024 } },
   { operationId: "resumeOperation" },
-  { operationId: "startOperation", body: { goal: "rebalance" }, status: 400 },
   { operationId: "listOperations" },
   { operationId: "cancelOperation" },
   { operationId: "recommissionBrokers", body: { broker_ids: [102] }, status: 204 },
@@ -289,18 +283,6 @@ const WRITTEN: readonly Example[] = [
   { operationId: "followLog", query: { offset: "0" } },
   { operationId: "readUpdates", query: { broker: "101" } },
   { operationId: "watchMetadata", query: { broker: "101" } },
-  { operationId: "listConsumerGroups", status: 501 },
-  { operationId: "getConsumerGroup", params: GROUP, status: 501 },
-  { operationId: "listConsumers", params: GROUP, status: 501 },
-  { operationId: "getConsumer", params: CONSUMER, status: 501 },
-  { operationId: "getConsumerGroupLagSummary", params: GROUP, status: 501 },
-  { operationId: "listConsumerLags", params: GROUP, status: 501 },
-  { operationId: "getConsumerLag", params: { ...GROUP, ...PARTITION }, status: 501 },
-  { operationId: "listConsumerAssignments", params: CONSUMER, status: 501 },
-  { operationId: "getConsumerAssignment", params: { ...CONSUMER, ...PARTITION }, status: 501 },
-  { operationId: "getPartitionOffsets", params: PARTITION, status: 501 },
-  { operationId: "produceRecord", params: TOPIC, status: 501 },
-  { operationId: "produceRecords", params: TOPIC, status: 501 },
 ];
 
 /** The path parameters of derived examples. */

@@ -8,20 +8,14 @@ import { decideChange } from "../../../workers/gateway/registry/decide-change.ts
 
 const retry = { maxRetries: 0 };
 
-test("every stub has the location of its controller and no retries of the platform, in whichever Worker it runs", async () => {
-  const namespace = (worker: string) => ({
-    getByName: (...args: unknown[]) => ({ api: async () => [worker, ...args] }),
-  });
-  const env = {
-    CONTROLLER: namespace("own"),
-    CONTROLLER_2: namespace("other"),
-    CONTROLLER_LOCATIONS: "weur, enam,mars",
-  };
+test("every stub has the location of its controller and no retries of the platform", async () => {
+  const CONTROLLER = { getByName: (...args: unknown[]) => ({ api: async () => args }) };
+  const env = { CONTROLLER, CONTROLLER_LOCATIONS: "weur, enam,mars" };
   const stubs = [1, 2, 3].map((id) => controllerStub(env as unknown as Env, id));
   expect(await Promise.all(stubs.map((stub) => stub?.api({})))).toEqual([
-    ["own", "controller-1", { locationHint: "weur", retry }],
-    ["other", "controller-2", { locationHint: "enam", retry }],
-    ["own", "controller-3", { retry }],
+    ["controller-1", { locationHint: "weur", retry }],
+    ["controller-2", { locationHint: "enam", retry }],
+    ["controller-3", { retry }],
   ]);
 });
 

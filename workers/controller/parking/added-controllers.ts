@@ -51,9 +51,6 @@ export async function findAddedControllers(
 /** The object is beside the first controller of the configuration, which never changes. */
 export function listOf(env: Env): AddedControllersRpc & RecordRpc {
   const [firstId = 0] = controllerIds(env);
-  const stub = namespaceOf(env, firstId).getByName(
-    objectName(env, OBJECT_NAME),
-    stubOptions(env, firstId),
-  );
+  const stub = namespaceOf(env).getByName(objectName(env, OBJECT_NAME), stubOptions(env, firstId));
   return stub as unknown as AddedControllersRpc & RecordRpc;
 }

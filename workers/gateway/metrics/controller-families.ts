@@ -277,11 +277,6 @@ const OURS: readonly ControllerFamily[] = [
   gauge("quorate_controller_formatted", "1 if this controller is formatted, else 0.", ({ raft }) =>
     raft.role === "unformatted" ? 0 : 1,
   ),
-  gauge(
-    "quorate_controller_deployment_id",
-    "The value of quorate.deployment.id, which shows whether the controller runs the latest deployed code.",
-    ({ deploymentId }) => deploymentId,
-  ),
   {
     ...gauge(
       "quorate_controller_uptime_seconds",

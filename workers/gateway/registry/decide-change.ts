@@ -4,10 +4,7 @@ import {
   DEFAULT_ADMIN_PRINCIPAL,
   superUsersProblem,
 } from "../../../src/controller/config/administrator.ts";
-import {
-  controllerConfig,
-  DEPLOYMENT_ID_PROPERTY,
-} from "../../../src/controller/config/controller-config.ts";
+import { controllerConfig } from "../../../src/controller/config/controller-config.ts";
 import {
   ignoredProperties,
   OF_CLOUDFLARE,
@@ -35,7 +32,7 @@ export interface ChangeScope {
   readonly newKey: string;
 }
 
-const OF_DEPLOYMENT = [AUTHENTICATION_REQUIRED, ADDRESS_HEADER, DEPLOYMENT_ID_PROPERTY];
+const OF_DEPLOYMENT = [AUTHENTICATION_REQUIRED, ADDRESS_HEADER];
 const DEFAULT_GRACE_SECONDS = 7 * 24 * 3600;
 /** Each id has an object, which every change of the cluster calls. */
 const MAX_ADDED_IDS = 24;

@@ -29,7 +29,7 @@ const OPERATIONS = `${CLUSTER}/operations`;
 const MAX_ASSIGNMENTS = 10_000;
 
 /** What the declarations of all changes of an operation have in common. */
-export const OPERATION_CHANGE = {
+const OPERATION_CHANGE = {
   tag: "Operations",
   permission: ALTER_CLUSTER,
   noIdempotencyReason: "it is safe to repeat.",

@@ -4,16 +4,14 @@ import { AclOperation, CLUSTER_NAME, ResourceType } from "../../../src/protocol/
 import type { AuthorizedAction } from "../../../src/state/acls/authorizer.ts";
 import type { RoutePermission } from "./route.ts";
 
-/** Returns the action to authorize; null when each resource is authorized separately. `named` has the path parameters. */
-export function requiredAction(
-  { operation, resourceType, resource }: RoutePermission,
-  named: Readonly<Record<string, unknown>> = {},
-): AuthorizedAction | null {
-  if (resource === "each") return null;
-  const resourceName = resource === "cluster" ? CLUSTER_NAME : String(named[resource.name]);
+/** Returns the action that a controller authorizes for a permission on the cluster. */
+export function requiredAction({
+  operation,
+  resourceType,
+}: RoutePermission & { readonly resource: "cluster" }): AuthorizedAction {
   return {
     operation: AclOperation[operation],
     resourceType: ResourceType[resourceType],
-    resourceName,
+    resourceName: CLUSTER_NAME,
   };
 }

@@ -32,7 +32,6 @@ const CRN_NAMES: Readonly<Record<string, string>> = {
   groups: "group",
   features: "feature",
   snapshots: "snapshot",
-  tasks: "task",
 };
 
 /** Builds the links and resource names of one cluster. */

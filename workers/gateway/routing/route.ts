@@ -223,7 +223,6 @@ export const TAGS = {
   Log: "The metadata log and the metadata image.",
   Snapshots: "Snapshots of the metadata.",
   Backup: "Backups, and the creation of a cluster from one.",
-  "Data plane": "Operations that only brokers serve. Every request gets 501.",
   Documentation: "The documentation of this API.",
 } as const;
 

@@ -57,6 +57,7 @@ const clusterLinks = {
   acls: related,
   brokers: related,
   broker_configs: related,
+  // Confluent's clients require the field.
   consumer_groups: related,
   topics: related,
   partition_reassignments: related,

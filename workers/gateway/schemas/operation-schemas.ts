@@ -2,7 +2,7 @@
 
 import * as v from "valibot";
 import { RISKS } from "../../../src/state/planning/plan.ts";
-import { count, ids, int, item, list, related } from "./common-schemas.ts";
+import { count, ids, int, item, list } from "./common-schemas.ts";
 
 export const PLAN_GOALS = ["decommission", "rebalance", "repair", "replication-factor"] as const;
 export const GOALS = [...PLAN_GOALS, "assignments"] as const;
@@ -151,30 +151,8 @@ const KafkaReassignmentPlan = list(
   },
 );
 
-const KafkaBrokerRemoval = item("KafkaBrokerRemoval", {
-  broker_id: int,
-  broker: related,
-  broker_task: related,
-});
-const KafkaBrokerTask = item("KafkaBrokerTask", {
-  broker_id: int,
-  task_type: v.literal("remove-broker"),
-  task_status: v.picklist(["IN_PROGRESS", "SUCCESS", "FAILED"]),
-  shutdown_scheduled: v.boolean(),
-  sub_task_statuses: v.strictObject({
-    partition_reassignment_status: v.picklist(["IN_PROGRESS", "COMPLETED", "CANCELED"]),
-  }),
-  created_at: v.string(),
-  updated_at: v.string(),
-  broker: related,
-});
-
 export const OPERATION_SCHEMAS = {
   KafkaOperation,
   KafkaOperationList: list("KafkaOperationList", KafkaOperation),
   KafkaReassignmentPlan,
-  KafkaBrokerRemoval,
-  KafkaBrokerRemovalList: list("KafkaBrokerRemovalList", KafkaBrokerRemoval),
-  KafkaBrokerTask,
-  KafkaBrokerTaskList: list("KafkaBrokerTaskList", KafkaBrokerTask),
 };

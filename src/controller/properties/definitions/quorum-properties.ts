@@ -1,4 +1,4 @@
-/** The properties that concern elections, replication and the deployment of the voters. */
+/** The properties that concern elections, replication and the parking of the voters. */
 
 import { DEFAULT_TIMING } from "../../../raft/timeouts/timing.ts";
 import type { Definitions } from "./definition.ts";
@@ -44,11 +44,6 @@ export const QUORUM_PROPERTIES = {
     byDefault: 5000,
     min: 0,
     doc: "How long a starting controller waits to hear from all other voters before it takes part in an election. Its disk may have silently lost recent writes, and the wait lets it notice that before its vote can lose acknowledged changes. In a quorum of three, it does not fetch until then either. A sole voter waits at most 2.5 s, in case its disk is [an old copy](../internals/damage.md#copies) from before other voters were added.",
-  },
-  "quorate.deployment.id": {
-    byDefault: 0,
-    min: 0,
-    doc: "A number that is only reported as a metric. `quorate deploy controllers` sets it, to see when a controller runs the new code.",
   },
 } as const satisfies Definitions;
 

@@ -216,7 +216,7 @@ test("a sole voter is a single point of failure, and has no isolates or round tr
 test("voters in one isolate are reported with the remedy of their host", () => {
   const probes = { 3: { isolate_id: "isolate1" } };
   const start = "Controllers 1, 3 share a thread and its memory, and fail together.";
-  expect(check("isolates", { probes })[1]).toContain(`${start} Use separate Workers`);
+  expect(check("isolates", { probes })[1]).toContain(`${start} Put the voters in different`);
   expect(check("isolates", { probes, diagnostics: { host: "start" } })).toEqual([
     "warning",
     `${start} Use \`quorate controller\` (docs/operating/machines.md).`,

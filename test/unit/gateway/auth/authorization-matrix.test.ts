@@ -131,8 +131,6 @@ function expectNothing({ operationId }: Example, answered: Answered, what: strin
     expect(JSON.parse(answered.text)).toMatchObject({ error_code: 40301 });
     return;
   }
-  // Endpoints of groups get 501.
-  if (answered.status === 501) return;
   const body = JSON.parse(answered.text) as {
     data?: unknown[];
     failures?: { error_code: number }[];
@@ -167,8 +165,6 @@ const NOT_AUDITED = new Set([
   "startVerification",
   "uploadRestorePart",
   "finishRestore",
-  "produceRecord",
-  "produceRecords",
   "sendHeartbeat",
   "changeIsrs",
   "assignDirectories",

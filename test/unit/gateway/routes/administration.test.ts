@@ -342,17 +342,6 @@ test("a voter cannot be unregistered", async () => {
   expect((await gateway.get("/controllers")).body.data).toHaveLength(3);
 });
 
-test("endpoints that only brokers serve get 501", async () => {
-  for (const path of ["/consumer-groups", "/topics/t/partitions/0/offset"]) {
-    const { status, body } = await gateway.get(path);
-    expect(status).toBe(501);
-    expect(body.error_code).toBe(501);
-    expect(body.message).toMatch(
-      /^Not implemented by controllers\. .* a broker\. Send the request to /,
-    );
-  }
-});
-
 test("a path that resembles an action such as :alter gets 404", async () => {
   for (const path of ["/aclsbatch", "/acls:other", "/topics/t/configsalter", "/features-update"]) {
     expect((await gateway.ask("POST", path, {})).status, path).toBe(404);

@@ -108,7 +108,7 @@ test("plans and operations name only the topics that the caller may describe", a
   const { value: rebalance } = await operations.plan({ goal: "rebalance" }).first();
   expect(rebalance.skipped_partitions).toMatchObject(names);
   const refusal = await operations.start(DRAIN).catch((error: Error) => error.message);
-  expect(refusal).toMatch(/Affected partitions: [az]\/0, [az]\/0, 1 more\./);
+  expect(refusal).toMatch(/Affected partitions: [az]\/0, [az]\/0 and 1 more\./);
   await gateway.ask("DELETE", "/broker-configs/min.insync.replicas");
 
   await gateway.ask("POST", "/operations", raise);
@@ -127,13 +127,12 @@ test("plans and operations name only the topics that the caller may describe", a
   expect(JSON.stringify([responses, blocked])).not.toContain("secret");
 });
 
-test("a decommission of some topics has no task, whose success would let a client stop the broker", async () => {
-  const { gateway, operations } = await filled(1);
+test("a decommission of some topics moves only those, and reports its limits", async () => {
+  const { operations } = await filled(1);
   const goal = { ...DRAIN, topics: ["a", "z"], exclude_topics: ["z"], to_broker_ids: [102] };
   expect(await operations.plan(goal).all()).toMatchObject([{ topic_name: "a" }]);
   const { value } = await operations.start(goal);
   expect(value).toMatchObject({ is_limited_to_topics: true, to_broker_ids: [102] });
-  expect((await gateway.get("/brokers/101/tasks/remove-broker")).status).toBe(404);
 });
 
 test("a start whose reply is lost succeeds, and a second operation is refused", async () => {
@@ -143,7 +142,7 @@ test("a start whose reply is lost succeeds, and a second operation is refused", 
     gateway.intercept = null;
     throw new Error("Network connection lost.");
   };
-  expect((await gateway.ask("DELETE", "/brokers/101")).status).toBe(202);
+  expect((await gateway.ask("POST", "/operations", DRAIN)).status).toBe(202);
   await expect(operations.start({ goal: "rebalance" })).rejects.toThrow("Another operation");
   expect((await gateway.get("/brokers/101")).body.is_fenced).toBe(false);
 });
@@ -170,9 +169,8 @@ test("invalid requests name the reason, and neither they nor a validation start 
       400,
       "take topics.",
     ],
-    ["POST", "/brokers:delete", { broker_ids: [101, 102] }, 400, "Too few brokers"],
-    ["DELETE", "/brokers/9", undefined, 404, "Broker 9"],
-    ["DELETE", "/brokers/101?should_shutdown=true", undefined, 400, "does not stop brokers"],
+    ["POST", "/operations", { ...DRAIN, broker_ids: [101, 102] }, 400, "Too few brokers"],
+    ["POST", "/operations", { ...DRAIN, broker_ids: [9] }, 404, "Broker 9"],
     ["DELETE", "/brokers/101:unregister", undefined, 405, "Allowed: POST."],
     ["POST", "/operations:pause", undefined, 404, "No operation is in progress."],
     ["GET", "/reassignment-plan?page_token=YQ", undefined, 400, "Invalid page_token."],

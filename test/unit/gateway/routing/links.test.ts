@@ -57,10 +57,11 @@ test("every link in a response can be followed", async () => {
   const others = [...statuses].filter(([, status]) => status !== 200);
   const odd = others.map(([url, status]) => `${status} ${url.slice(base.length)}`).sort();
   expect(odd).toEqual([
+    // Only brokers serve groups, but Confluent's clients require the link.
+    "404 /consumer-groups",
     // No reassignment is in progress; the fourth link, of a topic, is a list.
     "404 /topics/orders/partitions/0/reassignment",
     "404 /topics/orders/partitions/1/reassignment",
-    "501 /consumer-groups",
   ]);
   expect(statuses.size).toBeGreaterThan(60);
 });
