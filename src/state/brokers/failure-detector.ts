@@ -238,8 +238,7 @@ export class FailureDetector {
     else {
       // The system closes the sockets of a process one after the other, so the first check can come too early.
       suspicion.dueMs = Math.min(nowMs + Math.max(nowMs - sinceMs, POLL_MS), endMs);
-      if (this.#suspicions.size <= MAX_CHECKED_SUSPECTS)
-        this.#listeners.request(view, broker, { bridgeId: null, isSuspected: true });
+      if (this.#suspicions.size <= MAX_CHECKED_SUSPECTS) this.#listeners.requestProof(view, broker);
     }
   }
 

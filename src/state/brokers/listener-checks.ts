@@ -3,7 +3,8 @@
  * a failover it is too late to learn that the listeners of a crashed broker used to accept connections from this machine.
  */
 
-import { SeededMap } from "../../base/seeded-keys.ts";
+import { once } from "../../base/once.ts";
+import { SeededMap, SeededSet } from "../../base/seeded-keys.ts";
 import type { BrokerState, Endpoint, MetadataView } from "../model/metadata-view.ts";
 import {
   type ListenerReport,
@@ -34,6 +35,9 @@ interface Entry {
   pauseMs: number;
 }
 
+/** Whether several brokers have registered an address. */
+type IsShared = (endpoint: Endpoint) => boolean;
+
 /** Also the first pause after a failed check: a stock broker opens its listeners only after it is unfenced. */
 const SCAN_MS = 500;
 /** Twice the default grace period, so that one check usually suffices. */
@@ -61,6 +65,7 @@ export class ListenerChecks {
     if (nowMs < this.#scanMs) return;
     this.#scanMs = nowMs + SCAN_MS;
     const view = viewOf();
+    const isShared = sharedAddresses(view);
     for (const [brokerId, { epoch }] of [...this.#entries])
       if (view.broker(brokerId)?.epoch !== epoch) this.#entries.delete(brokerId);
     for (const broker of view.brokers()) {
@@ -71,20 +76,25 @@ export class ListenerChecks {
       if (nowMs < entry.dueMs) continue;
       entry.dueMs = nowMs + entry.pauseMs;
       entry.pauseMs = Math.min(2 * entry.pauseMs, ROUTINE_MS);
-      this.request(view, broker, { bridgeId, isSuspected: false });
+      this.#request(broker, isShared, { bridgeId, isSuspected: false });
     }
   }
 
-  request(
-    view: MetadataView,
+  /** Asks the host whether the process of a broker without connections has ended. */
+  requestProof(view: MetadataView, broker: BrokerState): void {
+    this.#request(broker, sharedAddresses(view), { bridgeId: null, isSuspected: true });
+  }
+
+  #request(
     { brokerId, epoch, endpoints }: BrokerState,
+    isShared: IsShared,
     { bridgeId, isSuspected }: { bridgeId: number | null; isSuspected: boolean },
   ): void {
     if (bridgeId === null && this.host === null) return;
     // A proof must cover every listener, so a broker with too many gets no check.
     const addresses = (endpoints.length > MAX_ADDRESSES ? [] : endpoints)
       // A bridge serves only its own machine, so it has the same loopback addresses as its broker.
-      .filter((endpoint) => bridgeId !== null || this.#namesBroker(view, endpoint))
+      .filter((endpoint) => bridgeId !== null || this.#namesBroker(endpoint, isShared))
       .map(({ host, port }) => ({ host, port }));
     this.requested.push({ request: { brokerId, epoch, addresses, isSuspected }, bridgeId });
   }
@@ -128,11 +138,9 @@ export class ListenerChecks {
   }
 
   /** False for a loopback address that may be meant for another machine. */
-  #namesBroker(view: MetadataView, { host, port }: Endpoint): boolean {
-    if (!LOOPBACK.test(host)) return true;
-    if (!LOOPBACK.test(this.host?.advertisedHost ?? "")) return false;
-    const isSame = (other: Endpoint): boolean => other.port === port && other.host === host;
-    return view.brokers().filter(({ endpoints }) => endpoints.some(isSame)).length === 1;
+  #namesBroker(endpoint: Endpoint, isShared: IsShared): boolean {
+    if (!LOOPBACK.test(endpoint.host)) return true;
+    return LOOPBACK.test(this.host?.advertisedHost ?? "") && !isShared(endpoint);
   }
 
   #entryOf({ brokerId, epoch }: BrokerState): Entry {
@@ -142,6 +150,20 @@ export class ListenerChecks {
     this.#entries.set(brokerId, entry);
     return entry;
   }
+}
+
+/** Reads the brokers once, and only if the result is called: most have no loopback address. */
+function sharedAddresses(view: MetadataView): IsShared {
+  const addressOf = ({ host, port }: Endpoint): string => `${host}:${port}`;
+  const brokerCounts = once(() => {
+    const counts = new SeededMap<string, number>();
+    for (const { endpoints } of view.brokers()) {
+      for (const address of new SeededSet(endpoints.map(addressOf)))
+        counts.set(address, (counts.get(address) ?? 0) + 1);
+    }
+    return counts;
+  });
+  return (endpoint) => brokerCounts().get(addressOf(endpoint)) !== 1;
 }
 
 function unchecked(bridgeId: number | null) {

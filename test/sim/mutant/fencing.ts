@@ -115,7 +115,7 @@ export const FENCING_MUTANTS: readonly Mutant[] = [
     patches: [
       {
         file: "src/state/brokers/listener-checks.ts",
-        find: "if (!LOOPBACK.test(host)) return true;",
+        find: "if (!LOOPBACK.test(endpoint.host)) return true;",
         replace: "return true;",
       },
     ],

@@ -46,8 +46,11 @@ describe("checks of listeners", () => {
     expect(canCheck(brokers)).toEqual({ 101: true, 102: false, 103: true });
   });
 
-  test("a broker with more listeners than a check covers is not checked", () => {
-    const brokers = new WatchedBrokers();
+  test.each([
+    ["on a machine", {}],
+    ["behind a bridge", BRIDGED],
+  ])("a broker %s with 17 listeners is not checked, and not fenced early", (_, source) => {
+    const brokers = new WatchedBrokers({}, source);
     brokers.listenerCounts.set(101, 16).set(102, 17);
     for (const id of [101, 102]) brokers.running.delete(id);
     brokers.pass(11_000);
@@ -57,6 +60,13 @@ describe("checks of listeners", () => {
     }
     brokers.pass(3000);
     expect(canCheck(brokers)).toEqual({ 101: true, 102: false, 103: true });
+    const addressCountOf = (id: number) =>
+      brokers.checks.findLast(({ request }) => request.brokerId === id)?.request.addresses.length;
+    expect([addressCountOf(101), addressCountOf(102)]).toEqual([16, 0]);
+    const earlier = brokers.verdicts.length;
+    brokers.crash(102);
+    brokers.pass(SUSPECTED_MS);
+    expect(brokers.verdicts.slice(earlier)).toEqual(["102 no-proof"]);
   });
 
   test.each([
