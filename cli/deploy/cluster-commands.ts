@@ -146,9 +146,10 @@ async function create(given: string | undefined, options: Options): Promise<void
     first_port: options.kafkaPort,
   };
   const { value, replayed } = await client.cluster.create({ ...settings, ...identity });
+  // The client repeats the request after a 503, so the earlier one can be of this command.
   if (replayed && value.name !== undefined)
     note(
-      `Cluster ${name} exists already, and keeps its brokers and topics. For a new one, run: quorate cluster create <name>`,
+      `Cluster ${name} was created by an earlier command, or by an attempt of this one that got no response. It keeps its brokers and topics. For another cluster, run: quorate cluster create <name>`,
     );
   const { access_token: token, bridge_command: bridge, url = options.url } = value;
   note(`Cluster ${value.name ?? name} has the id ${value.cluster_id} and the URL ${url}`);

@@ -67,7 +67,7 @@ export function* resolvingTopics(
   caller: Caller,
 ): Steps<Goal | Refusal> {
   const unknown = (topic: string) =>
-    new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Topic ${topic} does not exist.`);
+    new Refusal(ErrorCode.UNKNOWN_TOPIC_ID, `Topic ${topic} does not exist.`);
   if (goal.kind === "replication-factor") {
     const { topic, ...rest } = goal;
     const topicId = view.topicByName(topic)?.topicId;

@@ -30,7 +30,8 @@ const MAX_PAGES = 2000;
 
 /**
  * Validates assignments, and resolves their topics. If they are the plan of another goal, they can be none, and topics that were deleted
- * since are skipped. Error codes: INVALID_REQUEST, UNKNOWN_TOPIC_OR_PARTITION, INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR.
+ * since are skipped. Error codes: INVALID_REQUEST, UNKNOWN_TOPIC_ID (no topic has the name),
+ * UNKNOWN_TOPIC_OR_PARTITION (the topic lacks the partition), INVALID_REPLICA_ASSIGNMENT, INVALID_REPLICATION_FACTOR.
  */
 export function* checkingAssignments(
   assignments: readonly Assignment[],
@@ -78,11 +79,12 @@ function targetOf(
   view: MetadataView,
 ): Target | Refusal {
   const { topicId, partitionCount = 0 } = view.topicByName(topic) ?? {};
-  const partition = topicId === undefined ? null : view.partition(topicId, partitionIndex);
-  if (topicId === undefined || partition === null) {
-    const reason =
-      topicId === undefined ? "There is no such topic." : partitionRangeText(partitionCount);
-    return new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `does not exist. ${reason}`);
+  if (topicId === undefined)
+    return new Refusal(ErrorCode.UNKNOWN_TOPIC_ID, "does not exist. There is no such topic.");
+  const partition = view.partition(topicId, partitionIndex);
+  if (partition === null) {
+    const message = `does not exist. ${partitionRangeText(partitionCount)}`;
+    return new Refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, message);
   }
   const { length } = replicas;
   if (length === 0 || length > MAX_REPLICATION_FACTOR || new Set(replicas).size < length) {

@@ -20,15 +20,24 @@ export async function isBootstrapToken(text: string, access: Access): Promise<bo
   return secret !== null && (await timingSafeEqual(text, secret));
 }
 
-/**
- * The 401 response to creating the cluster without a valid bootstrap token. It says how to configure one when the deployment
- * has none that is usable.
- */
+/** The 401 response to a request that needs the bootstrap token, and has none or an access token. */
 export function bootstrapTokenError(access: Access): HttpError {
-  return unauthenticated(bootstrapTokenProblem(access), "bootstrap-token-required");
+  return tokenError(access, "The bootstrap token is required to create the cluster.");
 }
 
-function bootstrapTokenProblem(access: Access): string {
+/** The 401 response to a request whose bearer token is neither an access token nor the right one. */
+export function wrongBootstrapTokenError(access: Access): HttpError {
+  return tokenError(access, "The token is not the bootstrap token of this deployment.");
+}
+
+/** If the deployment has no usable bootstrap token, the message says how to set one instead. */
+function tokenError(access: Access, problem: string): HttpError {
+  const expected = "Authorization: Bearer <the secret BOOTSTRAP_TOKEN of this deployment>";
+  const message = secretProblem(access) ?? `${problem} Expected: ${expected}.`;
+  return unauthenticated(message, "bootstrap-token-required");
+}
+
+function secretProblem(access: Access): string | null {
   const put = `npx wrangler secret put BOOTSTRAP_TOKEN (at least ${MIN_BOOTSTRAP_TOKEN_LENGTH} characters) for a deployed Worker. On this machine, use npm run dev, or put BOOTSTRAP_TOKEN=<secret> into the file .dev.vars`;
   if (access.bootstrapToken === null)
     return `The secret BOOTSTRAP_TOKEN is not set; it is required to create the cluster. Set it: ${put}.`;
@@ -36,7 +45,7 @@ function bootstrapTokenProblem(access: Access): string {
     return `The secret BOOTSTRAP_TOKEN is too short. Set a longer one: ${put}.`;
   if (!isBearerText(access.bootstrapToken))
     return `The secret BOOTSTRAP_TOKEN has characters that are invalid in a bearer token. Set one of letters and digits: ${put}.`;
-  return "The bootstrap token is required to create the cluster. Expected: Authorization: Bearer <the secret BOOTSTRAP_TOKEN of this deployment>.";
+  return null;
 }
 
 /** Derives the first access token of a cluster, and its record for the controllers. */

@@ -2,7 +2,11 @@
 
 import { parseToken } from "../../../src/controller/api/access-token-text.ts";
 import { bearerText } from "../auth/bearer.ts";
-import { bootstrapTokenError, isBootstrapToken } from "../auth/bootstrap.ts";
+import {
+  bootstrapTokenError,
+  isBootstrapToken,
+  wrongBootstrapTokenError,
+} from "../auth/bootstrap.ts";
 import { hostOrLoopback, requestIdentity } from "../auth/request-identity.ts";
 import type { Middleware } from "../routing/gateway-context.ts";
 import { addressOf, type GatewayContext } from "../routing/gateway-context.ts";
@@ -21,7 +25,7 @@ export const identifyCreator: Middleware = async (context, next) => {
   if (text === null) throw bootstrapTokenError(access);
   request.hasBootstrapToken = await isBootstrapToken(text, access);
   if (request.hasBootstrapToken) return next();
-  if (parseToken(text) === null) throw bootstrapTokenError(access);
+  if (parseToken(text) === null) throw wrongBootstrapTokenError(access);
   return identify(context, next);
 };
 

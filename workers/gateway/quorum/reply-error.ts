@@ -75,6 +75,8 @@ export function replyError(reply: ApiReply): HttpError | null {
   switch (reply.kind) {
     case "refused":
       if (!reply.message) return kafkaError(reply.error, null);
+      // Unlike UNKNOWN_TOPIC_OR_PARTITION, this code is never about a partition.
+      if (reply.error === "UNKNOWN_TOPIC_ID") return kafkaError(reply.error, reply.message);
       return explainedError(reply.error, reply.message);
     case "unauthenticated":
       return unauthenticated(reply.message);

@@ -198,21 +198,25 @@ test("the bootstrap token authorizes only creating the cluster", async () => {
   expect(list.status).toBe(401);
 });
 
+const MISSING = "The bootstrap token is required to create the cluster.";
+const WRONG = "The token is not the bootstrap token of this deployment.";
+
 test.each([
-  ["no token", null],
-  ["another token", `${BOOTSTRAP_TOKEN}x`],
-  ["a truncated bootstrap token", BOOTSTRAP_TOKEN.slice(0, -1)],
-])("%s does not authorize creating the cluster", async (_, bearer) => {
+  ["no token", null, MISSING],
+  ["another token", `${BOOTSTRAP_TOKEN}x`, WRONG],
+  ["a truncated bootstrap token", BOOTSTRAP_TOKEN.slice(0, -1), WRONG],
+])("%s does not authorize creating the cluster", async (_, bearer, problem) => {
   const gateway = unformatted();
   const { status, body } = await create(gateway, bearer);
   expect([status, body.error_code]).toEqual([401, 40101]);
+  expect(body.message).toContain(problem);
   for (const id of gateway.cluster.ids) expect(gateway.cluster.status(id).document).toBe(null);
 });
 
 test("without a cluster, a create request with an access token is told to use the bootstrap token", async () => {
   const { status, body } = await create(unformatted(), `kr_${"i".repeat(12)}_${"s".repeat(43)}`);
   expect(status).toBe(401);
-  expect(body.message).toContain("The bootstrap token is required to create the cluster.");
+  expect(body.message).toContain(MISSING);
 });
 
 test.each([

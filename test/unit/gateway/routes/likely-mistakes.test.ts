@@ -130,6 +130,19 @@ test("commands add advice to the error for an unknown topic", async () => {
   }
 });
 
+test("the refusal of an operation has the advice for an unknown topic too", async () => {
+  const assignments = [{ topic_name: "typo", partition_id: 0, replicas: [11] }];
+  for (const request of [
+    { goal: "rebalance", topics: ["typo"] },
+    { goal: "replication-factor", topic_name: "typo", replication_factor: 1 },
+    { goal: "assignments", assignments },
+  ] as const) {
+    expect(await client.operations.start(request).then(() => "", explain)).toMatch(
+      /typo'? does not exist\. (There is no such topic\. )?See `quorate topic list`\. \(request/,
+    );
+  }
+});
+
 test("the error for an unknown partition names the partitions of the topic", async () => {
   const assignments = [{ topic_name: "greetings", partition_id: 7, replicas: [11] }];
   for (const call of [
