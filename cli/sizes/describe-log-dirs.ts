@@ -7,10 +7,9 @@ import { addressText } from "../../host/controller/controller-file.ts";
 import { type Security, setUp } from "../../host/network/dialer/dialer.ts";
 import { call, readResponse } from "../../host/network/dialer/handshake.ts";
 import { ByteReader } from "../../src/base/byte-reader.ts";
-import { encodeBytes } from "../../src/base/byte-writer.ts";
 import { ErrorCode, errorName } from "../../src/base/error-code.ts";
-import { decodeFrom, skipTags } from "../../src/protocol/codec.ts";
 import { withLengthPrefix } from "../../src/protocol/frame-splitter.ts";
+import { encodeRequestOf, readResponseOf } from "../../src/protocol/request-frame.ts";
 import {
   array,
   bool,
@@ -22,9 +21,16 @@ import {
 } from "../../src/protocol/schema/schema.ts";
 import { type LogDir, type LogDirs, logDirOf, partitionName } from "./log-dirs.ts";
 
-const API_KEY = 35;
 const TIMEOUT_MS = 30_000;
 const MAX_RESPONSE_BYTES = 100 * 2 ** 20;
+
+const describeLogDirsRequest = schema("DescribeLogDirsRequest", "4-5", "4+", {
+  topics: array(
+    "4+",
+    { topic: string("4+"), partitions: array("4+", "int32") },
+    { nullable: "4+" },
+  ),
+});
 
 /** As Apache Kafka 4.4.0 defines it, from the first version with the size of a volume (KIP-827) on. Controllers do not serve it. */
 export const describeLogDirsResponse = schema("DescribeLogDirsResponse", "4-5", "4+", {
@@ -47,6 +53,14 @@ export const describeLogDirsResponse = schema("DescribeLogDirsResponse", "4-5", 
     isCordoned: bool("5+"),
   }),
 });
+
+const DESCRIBE_LOG_DIRS = {
+  key: 35,
+  name: "DescribeLogDirs",
+  forwardable: false,
+  request: describeLogDirsRequest,
+  response: describeLogDirsResponse,
+};
 
 /** Asks those of `brokers` that are not fenced, or only `ids` among them. `failures` has the reason for each one that has not reported. */
 export async function describeLogDirs(
@@ -92,7 +106,8 @@ async function askListener(
   try {
     if (result.kind === "failed")
       throw new Error(result.detail.replaceAll("this controller", "this client"));
-    const offered = result.apiKeys.find(({ apiKey }) => apiKey === API_KEY)?.maxVersion ?? 0;
+    const offered =
+      result.apiKeys.find(({ apiKey }) => apiKey === DESCRIBE_LOG_DIRS.key)?.maxVersion ?? 0;
     const { minVersion, maxVersion } = describeLogDirsResponse;
     if (offered < minVersion) throw new Error(`it lacks DescribeLogDirs version ${minVersion}`);
     // An advertised address such as localhost:9092 can lead to another broker from here.
@@ -106,19 +121,12 @@ async function askListener(
 }
 
 async function requestLogDirs(socket: Socket, version: number): Promise<LogDir[]> {
-  const request = encodeBytes((writer) => {
-    writer.int16(API_KEY);
-    writer.int16(version);
-    // The correlation id, no client id and no tags; then null for all topics, and no tags.
-    writer.int32(0);
-    writer.int16(-1);
-    for (let i = 0; i < 3; i++) writer.uvarint(0);
-  });
-  socket.write(withLengthPrefix(request));
+  const allTopics = { topics: null };
+  const request = { version, correlationId: 0, clientId: "quorate", body: allTopics };
+  socket.write(withLengthPrefix(encodeRequestOf(DESCRIBE_LOG_DIRS, request)));
+  // Unlike `call`, this does not limit the number of partitions in the response.
   const reader = new ByteReader(await readResponse(socket, MAX_RESPONSE_BYTES));
-  reader.int32();
-  skipTags("ResponseHeader", reader);
-  const { errorCode, results } = decodeFrom(reader, describeLogDirsResponse, version);
+  const { errorCode, results } = readResponseOf(DESCRIBE_LOG_DIRS, version, reader).body;
   if (errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
     throw new Error("the principal lacks DESCRIBE permission on the cluster");
   if (errorCode !== ErrorCode.NONE) throw new Error(errorName(errorCode));

@@ -109,24 +109,32 @@ export function* readRequestParts(name: DivisibleApi, frame: RequestFrame): Gene
   }
 }
 
-interface NewRequest<N extends ApiName> {
-  readonly api: N;
+interface NewRequest<Body> {
   readonly version: number;
   readonly correlationId: number;
   readonly clientId: string;
-  readonly body: RequestInit<N>;
+  readonly body: Body;
 }
 
 /** Encodes a request with its header, without a length prefix. */
-export function encodeRequest<N extends ApiName>(request: NewRequest<N>): Uint8Array {
-  const api: Api = APIS[request.api];
+export function encodeRequest<N extends ApiName>(
+  request: NewRequest<RequestInit<N>> & { readonly api: N },
+): Uint8Array {
+  return encodeRequestOf(APIS[request.api] as Api, request as NewRequest<Init<Fields>>);
+}
+
+/** The same for any API, also one that only brokers serve. */
+export function encodeRequestOf<Q extends Fields>(
+  api: Api<Q>,
+  request: NewRequest<Init<Q>>,
+): Uint8Array {
   return encodeBytes((writer) => {
     writer.int16(api.key);
     writer.int16(request.version);
     writer.int32(request.correlationId);
     writeClientId(writer, request.clientId);
     if (requestHeaderVersion(api, request.version) === 2) writer.uvarint(0);
-    encodeInto(writer, api.request, request.version, request.body as never);
+    encodeInto(writer, api.request, request.version, request.body);
   });
 }
 
@@ -190,18 +198,22 @@ export function decodePeerResponse<N extends ApiName>(name: N, version: number, 
   return readResponse(name, version, reader);
 }
 
-function readResponse<N extends ApiName>(
-  name: N,
+function readResponse<N extends ApiName>(name: N, version: number, reader: ByteReader) {
+  return readResponseOf(APIS[name] as Api, version, reader) as {
+    correlationId: number;
+    body: Decoded<(typeof APIS)[N]["response"]>;
+  };
+}
+
+/** Decodes a response of any API, which must end where the reader ends. Throws MalformedError. */
+export function readResponseOf<A extends Fields>(
+  api: Api<Fields, A>,
   version: number,
   reader: ByteReader,
-): { correlationId: number; body: Decoded<(typeof APIS)[N]["response"]> } {
-  const api = APIS[name];
+): { correlationId: number; body: Decoded<A> } {
   const correlationId = reader.int32();
   if (responseHeaderVersion(api, version) === 1) skipTags("ResponseHeader", reader);
-  const body = decodeFrom(reader, api.response as Schema, version);
+  const body = decodeFrom(reader, api.response, version);
   if (reader.remaining > 0) throw new MalformedError(`${reader.remaining} bytes follow a response`);
-  return {
-    correlationId,
-    body: body as Decoded<(typeof APIS)[N]["response"]>,
-  };
+  return { correlationId, body };
 }
