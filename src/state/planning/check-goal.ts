@@ -8,6 +8,7 @@ import { Refusal } from "../../base/refusal.ts";
 import type { Steps } from "../../base/steps.ts";
 import { effectiveTopicConfig } from "../configs/effective-config.ts";
 import {
+  type BrokerState,
   type MetadataView,
   NO_LEADER,
   type PartitionAt,
@@ -175,11 +176,10 @@ function* affectedPartitions(view: MetadataView, rules: GoalRules): Iterable<Par
 }
 
 function rackAdvice(view: MetadataView, rules: GoalRules): string {
-  const unusedIds = view
-    .brokers()
-    .filter((one) => !isClosedToReplicas(view, one) && !rules.leavingIds.has(one.brokerId))
-    .map(({ brokerId }) => brokerId)
-    .filter((id) => !rules.isDestination(id));
+  // Waiting does not help if an operator has closed the broker to replicas.
+  const unusedIds = unusedBrokers(view, rules)
+    .filter((broker) => !isClosedToReplicas(view, broker))
+    .map(({ brokerId }) => brokerId);
   const isLimited = rules.receiverIds.length < rules.destinations.length;
   const scope = isLimited
     ? `Check that ${OPTIONS.destinations} names a broker in each of their racks. `
@@ -214,11 +214,17 @@ function shortage(
   return new PartitionRefusal(ErrorCode.INVALID_REPLICATION_FACTOR, message, at);
 }
 
-/** Why the registered brokers that are neither leaving nor destinations get no replicas. */
+/** The registered brokers that are neither leaving nor destinations. */
+function unusedBrokers(view: MetadataView, rules: GoalRules): BrokerState[] {
+  return view
+    .brokers()
+    .filter(({ brokerId }) => !rules.isDestination(brokerId) && !rules.leavingIds.has(brokerId));
+}
+
+/** Why the unused brokers get no replicas. */
 function unusedBrokerReasons(view: MetadataView, rules: GoalRules): string {
-  const ids = view.brokers().map(({ brokerId }) => brokerId);
-  const unusedIds = ids.filter((id) => !rules.isDestination(id) && !rules.leavingIds.has(id));
-  return destinationObstacles(view, unusedIds);
+  const ids = unusedBrokers(view, rules).map(({ brokerId }) => brokerId);
+  return destinationObstacles(view, ids);
 }
 
 function invalidFactor(message: string): Refusal {
