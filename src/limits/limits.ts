@@ -87,6 +87,8 @@ export const SIZE = {
 
   /** The URL of an HTTP request. A longer one gets 414. */
   httpUrlBytes: 8 * 1024,
+  /** The headers of an HTTP request to a controller on a machine. More get 431. */
+  httpHeaders: 100,
   /** The body of an HTTP request. A larger one gets 413. */
   httpBodyBytes: 1024 * 1024,
   /** The strings and numbers in the body of an HTTP request, which a controller decodes in one step. More get 400. */

@@ -13,7 +13,7 @@ import type { Socket } from "node:net";
 import { getRequestListener, type HttpBindings, RequestError } from "@hono/node-server";
 import { networkOf } from "../../../src/base/ip-address.ts";
 import { ConnectionLimit } from "../../../src/limits/connection-limit.ts";
-import { CONNECTIONS } from "../../../src/limits/limits.ts";
+import { CONNECTIONS, SIZE } from "../../../src/limits/limits.ts";
 import {
   CERTIFICATES_HEADER,
   type CertificateExpiry,
@@ -36,8 +36,6 @@ export interface HttpFrontOptions extends FrontOptions {
 
 /** Node reads and keeps any number of requests that wait behind the first one of their connection. */
 const MAX_PIPELINED_REQUESTS = 4;
-/** The default of Envoy and httpd. Thousands of empty headers would occupy half a megabyte for each connection. */
-const MAX_HEADERS = 100;
 /** Longer than the usual interval of Prometheus, and than the time after which clients and proxies close idle connections. */
 const IDLE_TIMEOUT_MS = 65_000;
 /** The time for a whole request, as a multiple of that for its headers. */
@@ -77,8 +75,9 @@ export function startHttpFront(options: HttpFrontOptions): Promise<Front> {
   const limit = new ConnectionLimit<HttpConnection>(acceptor.limits.total);
   const requests = new Requests(options, acceptor.limits.total);
   const server = createFrontServer(acceptor, options);
+  // Thousands of empty headers would occupy half a megabyte for each connection.
   // Node silently drops further headers, so a request that reaches this number is refused.
-  server.maxHeadersCount = MAX_HEADERS + 1;
+  server.maxHeadersCount = SIZE.httpHeaders + 1;
   server.on("request", (request, response) => {
     // The parser can still deliver a request that has arrived together with a refused certificate.
     const connection = connections.get(request.socket);
@@ -154,7 +153,7 @@ class Requests {
         resolve();
       });
     });
-    if (request.rawHeaders.length > 2 * MAX_HEADERS) {
+    if (request.rawHeaders.length > 2 * SIZE.httpHeaders) {
       response.writeHead(431, { Connection: "close" }).end();
       return;
     }
