@@ -1,7 +1,6 @@
 /** Invalid values for every parameter of every endpoint, derived from the OpenAPI document. */
 
 import { Ajv2020 } from "ajv/dist/2020.js";
-import type { Example } from "../every-operation.ts";
 
 const ajv = new Ajv2020({ strict: false });
 
@@ -36,8 +35,7 @@ export interface Field {
 
 /** Returns all fields of a body, including those in arrays, of which the first item is used. */
 export function fieldsOf(schema: JsonSchema, path: Field["path"] = []): Field[] {
-  const choices = (schema.anyOf ?? [schema]) as JsonSchema[];
-  return choices.flatMap((choice) => {
+  return choicesOf(schema).flatMap((choice) => {
     if (choice.type === "array") return fieldsOf(choice.items as JsonSchema, [...path, 0]);
     const properties = Object.entries((choice.properties ?? {}) as Record<string, JsonSchema>);
     const required = (choice.required ?? []) as string[];
@@ -51,51 +49,72 @@ export function fieldsOf(schema: JsonSchema, path: Field["path"] = []): Field[] 
   });
 }
 
-/**
- * Returns the body with another value in a field, or without the field if the value is undefined; null when the body does
- * not have the field.
- */
+/** Returns the body with the objects and arrays that lead to a field, which examples often omit. */
+export function withParents(body: unknown, schema: JsonSchema, path: Field["path"]): unknown {
+  const [key, ...rest] = path;
+  if (key === undefined) return body;
+  const choice = choicesOf(schema).find((one) => childOf(one, key) !== undefined) ?? schema;
+  const parent = structuredClone(body ?? smallestValue(choice)) as Record<string | number, unknown>;
+  if (rest.length > 0) parent[key] = withParents(parent[key], childOf(choice, key)!, rest);
+  return parent;
+}
+
+function choicesOf(schema: JsonSchema): JsonSchema[] {
+  return (schema.anyOf ?? [schema]) as JsonSchema[];
+}
+
+function childOf(schema: JsonSchema, key: string | number): JsonSchema | undefined {
+  if (key === 0) return schema.items as JsonSchema | undefined;
+  return (schema.properties as Record<string, JsonSchema> | undefined)?.[key];
+}
+
+/** Names that exist in the cluster of the tests, so that a valid request reaches its decision. */
+const KNOWN_VALUES: Readonly<Record<string, unknown>> = { topic_name: "orders", broker_id: 101 };
+
+/** A valid value with only the required fields, and with one item in each array. */
+function smallestValue(schema: JsonSchema): unknown {
+  const [first = schema] = choicesOf(schema);
+  const [type] = [first.type].flat();
+  if (Array.isArray(first.enum)) return first.enum[0];
+  if (type === "array") return [smallestValue(first.items as JsonSchema)];
+  if (type === "integer" || type === "number") return first.minimum ?? 0;
+  if (type === "boolean") return false;
+  if (type === "string") return "x";
+  const required = (first.required ?? []) as string[];
+  const entries = required.map((name) => {
+    const child = childOf(first, name)!;
+    return [name, KNOWN_VALUES[name] ?? (isForbidden(child, null) ? smallestValue(child) : null)];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** Returns the body with another value in a field, or without the field for undefined. */
 export function withValue(body: unknown, path: Field["path"], value: unknown): unknown {
   const copy = structuredClone(body);
   let parent = copy as Record<string | number, unknown>;
-  for (const key of path.slice(0, -1)) {
-    const next = parent[key];
-    if (typeof next !== "object" || next === null) return null;
-    parent = next as Record<string | number, unknown>;
-  }
+  for (const key of path.slice(0, -1)) parent = parent[key] as typeof parent;
   const last = path.at(-1) ?? "";
   if (value === undefined) delete parent[last];
   else parent[last] = value;
   return copy;
 }
 
-/** Bodies with the optional fields that the examples omit. */
-export function withLists(example: Example): unknown {
-  if (example.operationId === "registerBroker") {
-    return {
-      ...(example.body as object),
-      features: [{ name: "f", min_version: 0, max_version: 1 }],
-    };
-  }
-  if (example.operationId === "sendHeartbeat") {
-    return { ...(example.body as object), updates: { position: null } };
-  }
-  if (example.operationId === "createTopic") {
-    return { ...(example.body as object), configs: [{ name: "retention.ms", value: "1" }] };
-  }
-  if (example.operationId === "electLeaders") {
-    const sizes = [{ broker_id: 101, size_bytes: 1 }];
-    const partitions = [{ topic_name: "orders", partition_id: 0, log_sizes: sizes }];
-    return { election_type: "UNCLEAN", leader_id: 101, partitions };
-  }
-  if (example.operationId === "setPolicy") {
-    return { ...(example.body as object), partitions: { max: 100 } };
-  }
-  if (example.operationId === "startOperation") {
-    return {
-      goal: "assignments",
-      assignments: [{ topic_name: "orders", partition_id: 0, replicas: [101] }],
-    };
-  }
-  return example.body;
-}
+/** Bodies in place of the examples, with which the controller would ignore or refuse some fields. */
+export const BODIES: Readonly<Record<string, object>> = {
+  createTopic: {
+    topic_name: "orders",
+    replicas_assignments: { 0: [101], 1: [102] },
+    configs: [{ name: "retention.ms", value: "1" }],
+  },
+  electLeaders: {
+    election_type: "UNCLEAN",
+    leader_id: 101,
+    partitions: [
+      { topic_name: "orders", partition_id: 0, log_sizes: [{ broker_id: 101, size_bytes: 1 }] },
+    ],
+  },
+  startOperation: {
+    goal: "assignments",
+    assignments: [{ topic_name: "orders", partition_id: 0, replicas: [101] }],
+  },
+};

@@ -4,11 +4,12 @@ import { EXAMPLES, type Example } from "../every-operation.ts";
 import { LiveGateway, WITH_AUTHORIZER } from "../live-gateway.ts";
 import { requestOf, routeOf } from "../operation.ts";
 import {
+  BODIES,
   fieldsOf,
   HOSTILE_TEXTS,
   HOSTILE_VALUES,
   isForbidden,
-  withLists,
+  withParents,
   withValue,
 } from "./hostile-values.ts";
 
@@ -63,9 +64,8 @@ async function send(
     expect(mustFail, what).toBe(false);
     return;
   }
-  const isElsewhere = response.status === 501;
-  if (!isElsewhere) expect(response.status, what).toBeLessThan(500);
-  if (mustFail && !isElsewhere) expect([400, 404, 413, 414], what).toContain(response.status);
+  expect(response.status, what).toBeLessThan(500);
+  if (mustFail) expect([400, 404, 413, 414], what).toContain(response.status);
   expect(logEnd(), what).toBe(before);
   if (init.method === "HEAD") return;
   const error = (await response.json()) as { error_code: number; message: string };
@@ -149,13 +149,13 @@ test.each(EXAMPLES)("$operationId: hostile parameters of the query", async (exam
 const WITH_BODY = EXAMPLES.filter(({ body }) => body !== undefined);
 
 test.each(WITH_BODY)("$operationId: hostile fields of the body", async (example) => {
-  const good = withLists(example);
+  const base = BODIES[example.operationId] ?? example.body;
   const schema = operationOf(example).requestBody?.content["application/json"]?.schema ?? {};
   for (const field of fieldsOf(schema)) {
     const name = String(field.path.at(-1));
+    const good = withParents(base, schema, field.path);
     for (const value of HOSTILE_VALUES) {
       const body = withValue(good, field.path, value);
-      if (body === null) continue;
       const { target, init } = requestOf(gateway, { ...example, body });
       await send(target, init, { mustFail: isForbidden(field.schema, value), names: name });
     }
@@ -167,7 +167,7 @@ test.each(WITH_BODY)("$operationId: hostile fields of the body", async (example)
     const sibling = [...field.path.slice(0, -1), "no_such_field"];
     const { target, init } = requestOf(gateway, {
       ...example,
-      body: withValue(good, sibling, 1) ?? { no_such_field: 1 },
+      body: withValue(good, sibling, 1),
     });
     await send(target, init, { mustFail: true, names: "no_such_field" });
   }
