@@ -22,9 +22,12 @@ const TIMEOUT_MS = 300_000;
 /** The default of stock brokers. */
 const HEARTBEAT_INTERVAL_MS = 2000;
 
+/** Reports a reason to doubt a measurement. */
+type Warn = (text: string) => void;
+
 /** The measurements, in their order and by their names. */
 type Stages = Readonly<
-  Record<string, (cluster: Cluster, image: PartitionImage) => Promise<number>>
+  Record<string, (cluster: Cluster, image: PartitionImage, warn: Warn) => Promise<number>>
 >;
 
 const BROKER_STAGES: Stages = {
@@ -75,7 +78,8 @@ export const mostPartitions: Case = {
       const run = async (stages: Stages): Promise<void> => {
         for (const [stage, measure] of Object.entries(stages)) {
           await untilLevel(cluster.side);
-          add(stage, await measure(cluster, image));
+          const warn: Warn = (text) => recorder.progress(`${side}, ${stage}: ${text}`);
+          add(stage, await measure(cluster, image, warn));
         }
         await untilLevel(cluster.side);
       };
@@ -111,7 +115,7 @@ async function msAfterReturn(cluster: Cluster, image: PartitionImage): Promise<n
  * Watches the high watermark, because a pass over the image takes longer than the differences between the sides. Periodic
  * elections advance it too, so the image has to confirm the end.
  */
-async function msAfterCrash(cluster: Cluster, image: PartitionImage): Promise<number> {
+async function msAfterCrash(cluster: Cluster, image: PartitionImage, warn: Warn): Promise<number> {
   const countIsrs = async (): Promise<number> => {
     await image.catchUp();
     let count = 0;
@@ -127,6 +131,7 @@ async function msAfterCrash(cluster: Cluster, image: PartitionImage): Promise<nu
   try {
     let elapsedMs = 0;
     for (; changes > 0; changes = await countIsrs()) {
+      if (elapsedMs > 0) warn("the time includes a pass over the image, and may be too high");
       const endOffset = image.endOffset + changes;
       while (Number((await describeQuorum(client))?.highWatermark) < endOffset) {
         if (performance.now() - startMs > TIMEOUT_MS) throw new Error("The broker is not fenced");

@@ -64,7 +64,7 @@ export async function msUntilInSync(
   // Each broker has an open connection to the active controller, so only a retry has to find that controller.
   const clients: KafkaClient[] = [];
   while (clients.length < requests.length) clients.push(await cluster.connect());
-  const startMs = performance.now();
+  let startMs = performance.now();
   for (;;) {
     const errors = await Promise.all(
       requests.map(async (request) =>
@@ -77,7 +77,10 @@ export async function msUntilInSync(
     if (elapsedMs > timeoutMs) throw new Error(`AlterPartition: ${refused}`);
     await waitMs(RETRY_MS);
     await image.catchUp();
+    const searchStartMs = performance.now();
     requests = isrRequests(cluster, image, brokerId, maxPartitions);
+    // The search before a retry is not measured either.
+    startMs += performance.now() - searchStartMs;
   }
 }
 
