@@ -70,7 +70,7 @@ nodeSelector: {}
 tolerations: []
 priorityClassName: ""
 podAnnotations: {}
-# An idle controller uses about 225 MB of memory, and up to 500 MB after heavy load.
+# A controller uses up to 500 MB of memory after heavy load.
 resources:
   requests: { cpu: 250m, memory: 1Gi }
 # On OpenShift, set runAsUser, runAsGroup and fsGroup to null.
