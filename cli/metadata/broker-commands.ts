@@ -4,6 +4,7 @@ import type { Command } from "commander";
 import type { KafkaPartition, QuorateClient } from "../../client/quorate-client.ts";
 import { brokerDiskSentences, brokerStateWithDisks } from "../../client/sentences/disks.ts";
 import { brokerState, counted, duration } from "../../client/sentences/words.ts";
+import { listed } from "../../src/base/name-list.ts";
 import { integerOf } from "../command/arguments.ts";
 import { addClientCommand, run } from "../command/client-command.ts";
 import { type ConfirmOptions, confirm, yesOption } from "../command/confirm.ts";
@@ -13,7 +14,6 @@ import { addDecommissionCommands } from "../operations/decommission-commands.ts"
 import { addRestartCommands } from "./restart-commands.ts";
 
 /** The partitions that one sentence names. */
-const MAX_NAMED = 10;
 
 export function addBrokerCommands(program: Command): void {
   const broker = program
@@ -144,9 +144,6 @@ function isOffline({ leader_id }: KafkaPartition): boolean {
 /** No sentence for an empty list. */
 function partitionSentence(subject: string, partitions: readonly KafkaPartition[]): string[] {
   if (partitions.length === 0) return [];
-  const names = partitions
-    .slice(0, MAX_NAMED)
-    .map((one) => `${one.topic_name}/${one.partition_id}`);
-  const rest = partitions.length > MAX_NAMED ? ` and ${partitions.length - MAX_NAMED} more` : "";
-  return [`${subject}: ${names.join(", ")}${rest}.`];
+  const names = partitions.map((one) => `${one.topic_name}/${one.partition_id}`);
+  return [`${subject}: ${listed(names)}.`];
 }

@@ -3,6 +3,7 @@
 import type { KafkaBroker, QuorateClient } from "../../client/quorate-client.ts";
 import { brokerDiskSentences, replicaDiskSentences } from "../../client/sentences/disks.ts";
 import { brokerList, brokerState } from "../../client/sentences/words.ts";
+import { listedWithoutCount } from "../../src/base/name-list.ts";
 
 const MAX_NAMED_TOPICS = 3;
 const FORCE = "To end the maintenance without that, add --force.";
@@ -31,11 +32,10 @@ export async function recoveringReason(
       leader_id >= 0 && replica_ids.includes(id) && ![...isr, ...adding_replicas].includes(id),
   );
   const topics = [...new Set(lagging.map((one) => one.topic_name))];
-  const rest = topics.length > MAX_NAMED_TOPICS ? " and other topics" : "";
   const wait =
     topics.length === 0
       ? `Broker ${id} has not yet sent a new heartbeat, or is not in all its ISRs.`
-      : `Broker ${id} is not in sync in ${topics.slice(0, MAX_NAMED_TOPICS).join(", ")}${rest}.`;
+      : `Broker ${id} is not in sync in ${listedWithoutCount(topics, MAX_NAMED_TOPICS)}.`;
   const problems = lagging
     .flatMap((one) => one.disk_problems ?? [])
     .filter((one) => one.broker_id === id && one.problem !== "emptied");

@@ -10,6 +10,7 @@ import {
 } from "../../client/sentences/operations.ts";
 import { brokerList, grouped } from "../../client/sentences/words.ts";
 import { tableLines } from "../../host/output/table.ts";
+import { listed } from "../../src/base/name-list.ts";
 
 type Place = Omit<KafkaOperation["blockers"][number], "reason">;
 
@@ -49,16 +50,17 @@ export function findingLines(plan: KafkaReassignmentPlan): string[] {
   ];
 }
 
-/** "3: logs/0, logs/1, ...". */
+/** "3: logs/0, logs/1 and 1 more". Only the count if all topics are hidden. */
 function partitionList(
   count: number,
   partitions: KafkaReassignmentPlan["skipped_partitions"],
 ): string {
   const names = partitions
     .filter(({ topic_name }) => topic_name !== null)
-    .slice(0, MAX_BLOCKERS)
-    .map(placeOf);
-  return `${grouped(count)}:${[...names, ...(names.length < count ? [" ..."] : [])].join()}`;
+    .map(({ topic_name, partition_id }) => `${topic_name}/${partition_id}`);
+  if (names.length === 0) return grouped(count);
+  const list = listed(names, { limit: MAX_BLOCKERS, omittedCount: count - names.length });
+  return `${grouped(count)}: ${list}`;
 }
 
 export function operationLines(operation: KafkaOperation): string[] {

@@ -10,7 +10,7 @@ import type {
 } from "../../client/quorate-client.ts";
 import { operationTitle, rateText } from "../../client/sentences/operations.ts";
 import { counted, grouped } from "../../client/sentences/words.ts";
-import { listed } from "../../host/output/table.ts";
+import { listed } from "../../src/base/name-list.ts";
 import { MAX_LISTED_MOVES } from "../../src/state/operations/assignments.ts";
 import { DEFAULT_RATE_BYTES_PER_SECOND } from "../../src/state/operations/decide-operation-change.ts";
 import { RISKS, type RiskName } from "../../src/state/planning/plan.ts";

@@ -4,6 +4,7 @@ import { FAULT_TEXTS, faultSentence } from "../../client/sentences/faults.ts";
 import { isEventLine, type LogEvent, parseEvent } from "../../host/output/log-event.ts";
 import { printable } from "../../host/output/table.ts";
 import { logJson } from "../../src/base/log-json.ts";
+import { listed } from "../../src/base/name-list.ts";
 import { DEFAULT_CLUSTER } from "../../workers/bindings/cluster-record.ts";
 
 export type LogFormat = "text" | "json";
@@ -190,9 +191,9 @@ function auditSentence(event: LogEvent): string | null {
   const { principal, host, request, resources, resourceCount, outcome } = event;
   // "replayed" is printed: it is the only line of a change whose controller has failed between the commit and the response.
   if (outcome === "unchanged" || "resourceIndex" in event) return null;
-  const names = [resources].flat();
-  const more = Number(resourceCount) - names.length;
-  const list = `${[...new Set(names)].join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
+  const names = [resources ?? []].flat().map(String);
+  const omittedCount = Number(resourceCount) - names.length;
+  const list = listed(names, { limit: names.length, omittedCount });
   const verb = VERBS[String(request)];
   // Of several resources some may have been refused.
   if (outcome === "changed" && verb !== undefined && resourceCount === 1)

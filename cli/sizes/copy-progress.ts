@@ -3,7 +3,7 @@
 import type { KafkaOperation, KafkaPartition, QuorateClient } from "../../client/quorate-client.ts";
 import { sizeText } from "../../client/sentences/operations.ts";
 import { counted } from "../../client/sentences/words.ts";
-import { listed } from "../../host/output/table.ts";
+import { listed } from "../../src/base/name-list.ts";
 import { askBrokers, type SizeOptions } from "./cluster-sizes.ts";
 import {
   type LogDirs,

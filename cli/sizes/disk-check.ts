@@ -2,7 +2,8 @@
 
 import { rateText, sizeText } from "../../client/sentences/operations.ts";
 import { brokerList, duration } from "../../client/sentences/words.ts";
-import { listed, tableLines } from "../../host/output/table.ts";
+import { tableLines } from "../../host/output/table.ts";
+import { listed } from "../../src/base/name-list.ts";
 import type { ClusterSizes } from "./cluster-sizes.ts";
 import { type Copies, copiesOf, diskUse, joined, type Move } from "./disk-use.ts";
 import { type LogDir, replicaBytes, sumOf } from "./log-dirs.ts";

@@ -21,12 +21,3 @@ export function tableLines(
 export function printable(text: string): string {
   return text.replaceAll(/[\p{C}\p{Zl}\p{Zp}]/gu, "?");
 }
-
-const MAX_NAMES = 10;
-
-/** The first ten distinct names, and the number of the others. */
-export function listed(names: readonly (string | number)[]): string {
-  const distinct = [...new Set(names)];
-  const more = distinct.length > MAX_NAMES ? ` and ${distinct.length - MAX_NAMES} more` : "";
-  return distinct.slice(0, MAX_NAMES).join(", ") + more;
-}

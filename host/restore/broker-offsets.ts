@@ -3,6 +3,7 @@
 
 import { once } from "node:events";
 import { connect } from "node:net";
+import { listed } from "../../src/base/name-list.ts";
 import { SECURITY_PROTOCOLS } from "../../src/controller/properties/listeners.ts";
 import type { BrokerState, MetadataView } from "../../src/state/model/metadata-view.ts";
 import { API_VERSIONS_REQUEST } from "../../workers/machine/dial.ts";
@@ -10,7 +11,6 @@ import { addressText } from "../controller/controller-file.ts";
 import { readSecurity } from "../controller/follow/command-config.ts";
 import { call } from "../network/dialer/handshake.ts";
 import type { ListenerTls } from "../network/tls/listener-tls.ts";
-import { listed } from "../output/table.ts";
 import type { MetadataCopy } from "./sources/metadata-copy.ts";
 
 export interface FollowerCopy {

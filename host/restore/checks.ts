@@ -1,5 +1,6 @@
 // The checks of the selected metadata: what new controllers cannot take over, and what would harm the brokers.
 
+import { listed } from "../../src/base/name-list.ts";
 import { LISTENER_NAME } from "../../src/controller/config/membership.ts";
 import { sourceEndBefore } from "../../src/protocol/log-gap.ts";
 import { decodeRecord } from "../../src/protocol/metadata-record.ts";
@@ -13,7 +14,6 @@ import { RowEdits } from "../../src/state/table/row-edits.ts";
 import { recordRow } from "../../src/state/table/rows/record-row.ts";
 import { RowKeys } from "../../src/state/table/rows/row-key.ts";
 import { isHost } from "../../workers/gateway/quorum/create-cluster.ts";
-import { listed } from "../output/table.ts";
 import { compareWithBrokers, type FollowerCopy } from "./broker-offsets.ts";
 import { lostMessages } from "./lost-messages.ts";
 import { isListening } from "./quorum-probe.ts";

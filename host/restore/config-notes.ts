@@ -1,5 +1,6 @@
 // Validates the configs of a source as a later change would. Kafka 3.9 accepts values that later releases and Quorate refuse.
 
+import { listed } from "../../src/base/name-list.ts";
 import { alterationRefusal, knownConfigs } from "../../src/state/configs/config-alteration.ts";
 import { ignoredConfigs } from "../../src/state/configs/controller-configs.ts";
 import {
@@ -9,7 +10,6 @@ import {
 } from "../../src/state/model/metadata-view.ts";
 import { MetadataReader } from "../../src/state/table/metadata-reader.ts";
 import { ViewCaches } from "../../src/state/table/view-caches.ts";
-import { listed } from "../output/table.ts";
 import type { ReplayedCopy } from "./replay.ts";
 
 /** The resources whose changes are refused for one reason. */

@@ -2,6 +2,7 @@
 // another copy if the logs connect, and otherwise names what is lost.
 
 import { NewerFormatError } from "../../src/base/malformed-error.ts";
+import { listed } from "../../src/base/name-list.ts";
 import { complete } from "../../src/base/steps.ts";
 import { isExtensionRecord } from "../../src/protocol/extension-record.ts";
 import { gapRecord } from "../../src/protocol/log-gap.ts";
@@ -10,7 +11,6 @@ import { readRecords } from "../../src/protocol/record-batch.ts";
 import { applyBatch } from "../../src/state/metadata-writer.ts";
 import type { MetadataView } from "../../src/state/model/metadata-view.ts";
 import { readingPolicies } from "../../src/state/policies/policy-set.ts";
-import { listed } from "../output/table.ts";
 import type { Risk } from "./checks.ts";
 import { type ReplayedCopy, replay } from "./replay.ts";
 import { compareEnds, type MetadataCopy } from "./sources/metadata-copy.ts";

@@ -1,7 +1,7 @@
 // Compares the partition folders of the brokers with the selected metadata, and names the messages that brokers would discard.
 
+import { listed } from "../../src/base/name-list.ts";
 import type { MetadataView, PartitionState } from "../../src/state/model/metadata-view.ts";
-import { listed } from "../output/table.ts";
 import type { LogDirectory, StoredReplica } from "./sources/log-directory.ts";
 
 /** A replica that may be elected, although `best` has messages from `fromOffset` on that it lacks. */

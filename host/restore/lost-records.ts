@@ -1,10 +1,10 @@
 // What a recovery keeps and loses, record by record as far as the copies show it.
 
+import { listed } from "../../src/base/name-list.ts";
 import { sourceEndBefore } from "../../src/protocol/log-gap.ts";
 import { decodeRecord } from "../../src/protocol/metadata-record.ts";
 import { type Batch, readRecords } from "../../src/protocol/record-batch.ts";
 import { votersIn } from "../../src/raft/membership/voter-set.ts";
-import { listed } from "../output/table.ts";
 import { coverageOf, type Risk } from "./checks.ts";
 import type { ReplayedCopy } from "./replay.ts";
 import type { MetadataCopy } from "./sources/metadata-copy.ts";

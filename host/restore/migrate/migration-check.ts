@@ -1,6 +1,7 @@
 // `quorate migrate check`: what keeps a running cluster from moving to Quorate, and the steps of its move. It changes nothing.
 
 import { join } from "node:path";
+import { listed } from "../../../src/base/name-list.ts";
 import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
 import { LISTENER_NAME } from "../../../src/controller/config/membership.ts";
 import {
@@ -18,7 +19,6 @@ import { checkCluster, OldReleaseError } from "../../controller/follow/cluster-c
 import { readSecurity } from "../../controller/follow/command-config.ts";
 import { readOnlyFilter } from "../../controller/follow/read-only-filter.ts";
 import { startSecuredDialer } from "../../network/dialer/dialer.ts";
-import { listed } from "../../output/table.ts";
 import { createSocketFolder } from "../../storage/secrets/private-files.ts";
 import { otherListeners, requireValidHosts, UPGRADE, unsupportedMetadata } from "../checks.ts";
 import { configNotes, type InvalidConfig, invalidConfigs } from "../config-notes.ts";

@@ -1,9 +1,9 @@
 // The routes from Apache's controllers to Quorate: which one applies to a cluster, and its steps. docs/operating/migration.md and import.md explain them.
 
+import { listed } from "../../../src/base/name-list.ts";
 import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
 import { BOOTSTRAP_SERVERS } from "../../../src/controller/properties/node-config.ts";
 import { addressText } from "../../controller/controller-file.ts";
-import { listed } from "../../output/table.ts";
 import { LOOPBACK } from "../../ports.ts";
 import { freeIds } from "../target.ts";
 

@@ -3,6 +3,7 @@
  * those with emptied replicas that must not lead.
  */
 
+import { listedWithoutCount } from "../../base/name-list.ts";
 import { SeededSet } from "../../base/seeded-keys.ts";
 import type { ObserverGuard } from "../../raft/progress/observer-guard.ts";
 import type { Replica } from "../../raft/replica.ts";
@@ -48,10 +49,9 @@ export class BrokerWatch {
       faults.clear(name, nowMs);
       return;
     }
-    const ids = brokers.slice(0, MAX_NAMED_BROKERS).map(({ brokerId }) => brokerId);
-    const list = ids.sort((a, b) => a - b).join(", ");
-    const rest = brokers.length > ids.length ? " and others" : "";
-    faults.explain(name, `${ids.length === 1 ? "broker" : "brokers"} ${list}${rest}`, nowMs);
+    const ids = brokers.map(({ brokerId }) => brokerId).sort((a, b) => a - b);
+    const list = listedWithoutCount(ids, MAX_NAMED_BROKERS);
+    faults.explain(name, `${ids.length === 1 ? "broker" : "brokers"} ${list}`, nowMs);
   }
 }
 

@@ -3,6 +3,7 @@
  * share these sentences. They name no topic, because the reader may lack the permission to describe it.
  */
 
+import { listedWithoutCount } from "../../base/name-list.ts";
 import type { Uuid } from "../../base/uuid.ts";
 import { isInMaintenance, type MetadataView, type PartitionState } from "../model/metadata-view.ts";
 import { COMMANDS, OPTIONS } from "../model/operator-commands.ts";
@@ -107,7 +108,5 @@ export function brokersText(brokerIds: readonly number[]): string {
 }
 
 function inBrackets(directories: readonly Uuid[]): string {
-  if (directories.length === 0) return "";
-  const rest = directories.length > MAX_NAMED ? " and others" : "";
-  return ` (${directories.slice(0, MAX_NAMED).join(", ")}${rest})`;
+  return directories.length === 0 ? "" : ` (${listedWithoutCount(directories, MAX_NAMED)})`;
 }

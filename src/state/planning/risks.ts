@@ -1,6 +1,7 @@
 /** The harm that moves can do. An operation needs the operator's acceptance of each risk. */
 
 import { ErrorCode } from "../../base/error-code.ts";
+import { listed } from "../../base/name-list.ts";
 import { Refusal } from "../../base/refusal.ts";
 import type { MetadataView } from "../model/metadata-view.ts";
 import { OPTIONS } from "../model/operator-commands.ts";
@@ -84,9 +85,10 @@ export function riskRefusal(
       .slice(0, MAX_NAMED_IN_REFUSAL)
       .filter(({ topic }) => mayDescribe(topic))
       .map(({ topic, partitionIndex }) => `${topic}/${partitionIndex}`);
-    const others = partitionCount - names.length;
-    if (others > 0) names.push(`${others} ${names.length > 0 ? "more" : "of hidden topics"}`);
-    return `${message} Affected partitions: ${names.join(", ")}.`;
+    const omittedCount = partitionCount - names.length;
+    const list =
+      names.length > 0 ? listed(names, { omittedCount }) : `${omittedCount} of hidden topics`;
+    return `${message} Affected partitions: ${list}.`;
   });
   const all = risks.map(({ risk }) => risk).join();
   const remedy = `To start anyway, use ${OPTIONS.acceptRisks(all)}, or the field accept of POST operations.`;

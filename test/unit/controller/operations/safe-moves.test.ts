@@ -30,7 +30,7 @@ test("a start that would stop producers names the partitions and writes nothing,
   moving.configure("orders", MIN_ISR, "2");
   const { offset } = moving.view;
   const refusal =
-    /^POLICY_VIOLATION: .* partitions: orders\/0, .* orders\/9, 2 more\. .*`--accept outage`/;
+    /^POLICY_VIOLATION: .* partitions: orders\/0, .* orders\/9 and 2 more\. .*`--accept outage`/;
   expect(moving.start(drain(11))).toMatch(refusal);
   expect(moving.start(drain(11), { accept: ["rack-spread"] })).toMatch(refusal);
   expect(moving.assign(times(12, [12]))).toMatch(refusal);
