@@ -1,6 +1,6 @@
 /** Generates the client's types of log records from the record schemas. They describe what `src/protocol/json-form.ts` writes. */
 
-import { LOG_RECORD_SCHEMAS } from "../src/controller/reads/record-json.ts";
+import { LOG_RECORD_SCHEMAS } from "../src/controller/requests/queries/record-json.ts";
 import {
   type Field,
   type Fields,

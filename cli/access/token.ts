@@ -6,8 +6,8 @@ import type {
 } from "../../client/generated/types.ts";
 import { QuorateError } from "../../client/http/quorate-error.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
-import { isBrokerPrincipal } from "../../src/controller/authorization/broker-principal.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/config/administrator.ts";
+import { isBrokerPrincipal } from "../../src/controller/requests/authorization/broker-principal.ts";
 import { checkPrincipal } from "../command/arguments.ts";
 import { usageError } from "../command/exit-status.ts";
 import { listOutput, type Output } from "../command/output.ts";

@@ -5,7 +5,7 @@ import {
   type Address,
   BOOTSTRAP_SERVERS,
   bootstrapServersOf,
-} from "../../src/controller/properties/node-config.ts";
+} from "../../src/controller/config/properties/node-config.ts";
 
 export function withClusterOptions(command: Command): Command {
   return command

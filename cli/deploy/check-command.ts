@@ -11,7 +11,7 @@ import {
   superUsersProblem,
 } from "../../src/controller/config/administrator.ts";
 import { controllerConfig } from "../../src/controller/config/controller-config.ts";
-import { ignoredProperties } from "../../src/controller/properties/ignored-properties.ts";
+import { ignoredProperties } from "../../src/controller/config/properties/ignored-properties.ts";
 import { report, show } from "../command/output.ts";
 import { readDeploymentVars } from "./wrangler.ts";
 

@@ -1,7 +1,7 @@
 // Checks the two times that a commit takes, a round trip and a flush, and the clocks.
 
 import { duration } from "../../client/sentences/words.ts";
-import { MAX_CLOCK_SKEW_MS } from "../../src/controller/health/clock-comparison.ts";
+import { MAX_CLOCK_SKEW_MS } from "../../src/controller/quorum/peers/clock-comparison.ts";
 import { majorityOf } from "../../src/raft/progress/high-watermark.ts";
 import type { MeasuredFacts, Probe } from "./facts.ts";
 import {

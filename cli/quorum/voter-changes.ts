@@ -6,7 +6,7 @@ import { QuorateError } from "../../client/http/quorate-error.ts";
 import type { QuorateClient } from "../../client/quorate-client.ts";
 import { awaitsReplacement, observersAmong } from "../../client/sentences/voters.ts";
 import { counted } from "../../client/sentences/words.ts";
-import { replacementAdvice } from "../../src/controller/api/verification.ts";
+import { replacementAdvice } from "../../src/controller/call-data/verification.ts";
 import { POLL_MS, toleranceLine, voterIdsText, type Wait, watchVoters } from "./voter-state.ts";
 
 /** Where a deployment on Cloudflare creates a new controller, or where one on a machine listens. */

@@ -9,7 +9,7 @@ import { RISK_NAMES, type RiskName } from "../../host/restore/risk-names.ts";
 import type { TransferOptions } from "../../host/restore/transfer.ts";
 import { requireNodeSqlite } from "../../host/storage/databases/node-version.ts";
 import { deploymentTokenFor } from "../../host/storage/secrets/secret-sources.ts";
-import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
+import type { ControllerEndpoint } from "../../src/controller/call-data/controller-facts.ts";
 import { isControllerId } from "../../workers/bindings/env.ts";
 import { accessTokenOf, withTokenOptions } from "../command/access-token.ts";
 import { controllerIdListOf, portOf, urlOf, withClusterOption } from "../command/arguments.ts";

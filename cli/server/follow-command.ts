@@ -7,7 +7,7 @@ import {
   startFollower,
 } from "../../host/machine/follower-host.ts";
 import { printable } from "../../host/output/table.ts";
-import { FOLLOWER_ID } from "../../src/controller/api/follower.ts";
+import { FOLLOWER_ID } from "../../src/controller/call-data/follower.ts";
 import { addProperty, logOption, portOf } from "../command/arguments.ts";
 import { withClusterOptions } from "../command/cluster-options.ts";
 import { write } from "../command/output.ts";

@@ -2,7 +2,7 @@
 // connection over a WebSocket to that controller, with backpressure in both directions.
 
 import type { QuorateClient } from "../../client/quorate-client.ts";
-import { isBrokerPrincipal } from "../../src/controller/authorization/broker-principal.ts";
+import { isBrokerPrincipal } from "../../src/controller/requests/authorization/broker-principal.ts";
 import { printable } from "../output/table.ts";
 import { BridgePorts } from "./bridge-ports.ts";
 import { BridgeToken } from "./bridge-token.ts";

@@ -1,7 +1,7 @@
 // The addresses of the controllers, as the gateway describes them.
 
 import type { KafkaQuorum } from "../../client/generated/types.ts";
-import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
+import type { ControllerEndpoint } from "../../src/controller/call-data/controller-facts.ts";
 
 /** The addresses at which brokers connect to the controllers. */
 export function endpointsOf({ endpoints }: Pick<KafkaQuorum, "endpoints">): ControllerEndpoint[] {

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { basename, join, resolve, sep } from "node:path";
-import type { Properties } from "../../src/controller/properties/listeners.ts";
+import type { Properties } from "../../src/controller/config/properties/listeners.ts";
 import { parseProperties } from "../../src/state/java/java-properties.ts";
 import { listItems, trimJava } from "../../src/state/java/java-text.ts";
 

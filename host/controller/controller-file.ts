@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { resolve } from "node:path";
 import { canonicalIp } from "../../src/base/ip-address.ts";
-import type { FormatDocument } from "../../src/controller/api/format-document.ts";
+import type { FormatDocument } from "../../src/controller/call-data/format-document.ts";
 import {
   DEFAULT_ADMIN_PRINCIPAL,
   superUsersProblem,
@@ -14,16 +14,16 @@ import {
   controllerConfig,
   WITHOUT_AUTHORIZER,
 } from "../../src/controller/config/controller-config.ts";
-import type { Properties } from "../../src/controller/properties/listeners.ts";
+import type { Properties } from "../../src/controller/config/properties/listeners.ts";
 import {
   type Address,
   HTTP_LISTENER_PROPERTY,
   type NodeConfig,
   nodeConfig,
-} from "../../src/controller/properties/node-config.ts";
-import { hasEffect } from "../../src/controller/properties/property-readers.ts";
-import { missingJaasWarnings } from "../../src/controller/properties/sasl-config.ts";
-import { VOTER_PRINCIPALS_PROPERTY } from "../../src/controller/properties/voter-principals.ts";
+} from "../../src/controller/config/properties/node-config.ts";
+import { hasEffect } from "../../src/controller/config/properties/property-readers.ts";
+import { missingJaasWarnings } from "../../src/controller/config/properties/sasl-config.ts";
+import { VOTER_PRINCIPALS_PROPERTY } from "../../src/controller/config/properties/voter-principals.ts";
 import { isSameAddress } from "../../src/raft/membership/peer-endpoints.ts";
 import { parseProperties } from "../../src/state/java/java-properties.ts";
 import {

@@ -5,7 +5,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { type ClientRequest, request } from "node:http";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import type { FormatDocument } from "../../src/controller/api/format-document.ts";
+import type { FormatDocument } from "../../src/controller/call-data/format-document.ts";
 import { RESIGN_PATH } from "../../workers/machine/host-paths.ts";
 import { dialerConfig } from "../network/dialer/dialer-config.ts";
 import { kafkaService, quoted, workerdConfig } from "../workerd/process-config.ts";

@@ -3,12 +3,12 @@
 import { readFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { sep } from "node:path";
-import type { Properties } from "../../src/controller/properties/listeners.ts";
+import type { Properties } from "../../src/controller/config/properties/listeners.ts";
 import {
   jaasProperty,
   listenerSecurity,
   voterMechanism,
-} from "../../src/controller/properties/sasl-config.ts";
+} from "../../src/controller/config/properties/sasl-config.ts";
 import {
   isPasswordModule,
   type JaasConfig,

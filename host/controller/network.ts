@@ -1,7 +1,7 @@
 // The network sockets of `quorate controller`: a front for each controller listener, the dialer, and the checker of the brokers' listeners.
 
-import type { Listener } from "../../src/controller/properties/listeners.ts";
-import { usesTls } from "../../src/controller/properties/listeners.ts";
+import type { Listener } from "../../src/controller/config/properties/listeners.ts";
+import { usesTls } from "../../src/controller/config/properties/listeners.ts";
 import { startDialer } from "../network/dialer/dialer.ts";
 import { startKafkaFront } from "../network/front/kafka-front.ts";
 import { bindHost, canonicalHostName } from "../network/host-names.ts";

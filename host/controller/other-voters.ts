@@ -3,7 +3,7 @@
 
 import { setTimeout as wait } from "node:timers/promises";
 import { ErrorCode } from "../../src/base/error-code.ts";
-import type { Address } from "../../src/controller/properties/node-config.ts";
+import type { Address } from "../../src/controller/config/properties/node-config.ts";
 import type { DialRequest } from "../../workers/machine/dial.ts";
 import { inTurns, withConnection } from "../network/dialer/dial.ts";
 import { call } from "../network/dialer/handshake.ts";

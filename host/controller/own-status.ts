@@ -2,7 +2,7 @@
 
 import { get } from "node:http";
 import { text } from "node:stream/consumers";
-import type { ControllerStatus } from "../../src/controller/api/controller-status.ts";
+import type { ControllerStatus } from "../../src/controller/call-data/controller-status.ts";
 import { STATUS_PATH } from "../../workers/machine/host-paths.ts";
 
 /** Rejects if the controller fails, or does not respond in time. */

@@ -3,8 +3,8 @@
 // only if every other controller has reported that it has no log: a committed record is on at least one of them.
 
 import { setTimeout as wait } from "node:timers/promises";
-import type { FormatDocument } from "../../src/controller/api/format-document.ts";
-import type { Address } from "../../src/controller/properties/node-config.ts";
+import type { FormatDocument } from "../../src/controller/call-data/format-document.ts";
+import type { Address } from "../../src/controller/config/properties/node-config.ts";
 import {
   CONTROLLER_CALL,
   type ControllerIdentity,

@@ -3,10 +3,13 @@
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
-import { tokenText } from "../../src/controller/api/access-token-text.ts";
+import { tokenText } from "../../src/controller/call-data/access-token-text.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/config/administrator.ts";
 import { LISTENER_NAME } from "../../src/controller/config/membership.ts";
-import { HTTP_LISTENER_PROPERTY, nodeConfig } from "../../src/controller/properties/node-config.ts";
+import {
+  HTTP_LISTENER_PROPERTY,
+  nodeConfig,
+} from "../../src/controller/config/properties/node-config.ts";
 import { majorityOf } from "../../src/raft/progress/high-watermark.ts";
 import { propertiesText } from "../../src/state/java/java-properties.ts";
 import { AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";

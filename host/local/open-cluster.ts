@@ -2,7 +2,7 @@
 
 import { QuorateError } from "../../client/http/quorate-error.ts";
 import { QuorateClient } from "../../client/quorate-client.ts";
-import { tokenText } from "../../src/controller/api/access-token-text.ts";
+import { tokenText } from "../../src/controller/call-data/access-token-text.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/config/administrator.ts";
 import { firstAccessToken } from "../../workers/gateway/auth/bootstrap.ts";
 import type { BootstrapToken } from "../storage/secrets/local-access.ts";

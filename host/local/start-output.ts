@@ -2,7 +2,7 @@
 
 import { resolve } from "node:path";
 import { clusterPath } from "../../client/http/cluster-path.ts";
-import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
+import type { ControllerEndpoint } from "../../src/controller/call-data/controller-facts.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/config/administrator.ts";
 import { describeBroker, TIMEOUT_ADVICE } from "../output/broker-properties.ts";
 import { printable } from "../output/table.ts";

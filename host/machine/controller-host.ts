@@ -4,7 +4,7 @@ import { realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { builtWorker } from "#worker";
 import { membershipOf } from "../../src/controller/config/membership.ts";
-import type { Address } from "../../src/controller/properties/node-config.ts";
+import type { Address } from "../../src/controller/config/properties/node-config.ts";
 import { isSameAddress } from "../../src/raft/membership/peer-endpoints.ts";
 import {
   addressWarnings,

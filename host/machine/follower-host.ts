@@ -4,13 +4,13 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { builtWorker } from "#worker";
 import { ZERO_UUID } from "../../src/base/uuid.ts";
-import { FOLLOWER_ID } from "../../src/controller/api/follower.ts";
-import type { FormatDocument } from "../../src/controller/api/format-document.ts";
+import { FOLLOWER_ID } from "../../src/controller/call-data/follower.ts";
+import type { FormatDocument } from "../../src/controller/call-data/format-document.ts";
 import {
   controllerConfig,
   STANDARD_AUTHORIZER,
 } from "../../src/controller/config/controller-config.ts";
-import { BOOTSTRAP_SERVERS } from "../../src/controller/properties/node-config.ts";
+import { BOOTSTRAP_SERVERS } from "../../src/controller/config/properties/node-config.ts";
 import { AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
 import { addressText } from "../controller/controller-file.ts";
 import {

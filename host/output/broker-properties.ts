@@ -1,6 +1,6 @@
 // The configuration of an Apache Kafka broker that uses this quorum.
 
-import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
+import type { ControllerEndpoint } from "../../src/controller/call-data/controller-facts.ts";
 import { LOOPBACK } from "../ports.ts";
 import { printable } from "./table.ts";
 

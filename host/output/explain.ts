@@ -1,7 +1,7 @@
 // Formats the error of a request to the HTTP API as one line, with advice.
 
 import { NOT_SERVED, QuorateError } from "../../client/http/quorate-error.ts";
-import { isBrokerPrincipal } from "../../src/controller/authorization/broker-principal.ts";
+import { isBrokerPrincipal } from "../../src/controller/requests/authorization/broker-principal.ts";
 import { NOT_LOCAL_CLIENT } from "../../workers/gateway/http/front-headers.ts";
 import { NO_USABLE_BROKER } from "../../workers/gateway/http/kafka-error.ts";
 import { printable } from "./table.ts";

@@ -1,8 +1,8 @@
 // Tells the operator at a start which properties have no effect.
 
-import { ignoredProperties } from "../../src/controller/properties/ignored-properties.ts";
-import type { Properties } from "../../src/controller/properties/listeners.ts";
-import type { NodeConfig } from "../../src/controller/properties/node-config.ts";
+import { ignoredProperties } from "../../src/controller/config/properties/ignored-properties.ts";
+import type { Properties } from "../../src/controller/config/properties/listeners.ts";
+import type { NodeConfig } from "../../src/controller/config/properties/node-config.ts";
 
 /** A longer name without a dot is probably a line of a key whose previous line lacks the backslash. */
 const MAX_WORD_LENGTH = 20;

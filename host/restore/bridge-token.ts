@@ -1,7 +1,7 @@
 // The token of the bridges, which exists before the import. They can then wait for the new controllers on the machines of the brokers.
 
 import { existsSync } from "node:fs";
-import { parseToken, tokenText } from "../../src/controller/api/access-token-text.ts";
+import { parseToken, tokenText } from "../../src/controller/call-data/access-token-text.ts";
 import type { MetadataRecord } from "../../src/protocol/metadata-record.ts";
 import { accessTokenRecord } from "../../src/state/credentials/access-token.ts";
 import { secretHash } from "../../workers/gateway/auth/bearer.ts";

@@ -4,7 +4,7 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { listed } from "../../src/base/name-list.ts";
-import { SECURITY_PROTOCOLS } from "../../src/controller/properties/listeners.ts";
+import { SECURITY_PROTOCOLS } from "../../src/controller/config/properties/listeners.ts";
 import type { BrokerState, MetadataView } from "../../src/state/model/metadata-view.ts";
 import { API_VERSIONS_REQUEST } from "../../workers/machine/dial.ts";
 import { addressText } from "../controller/controller-file.ts";

@@ -1,7 +1,7 @@
 // Writes one metadata directory for each `quorate controller`. The operator copies them to their machines.
 
 import { present } from "../../src/base/assert.ts";
-import type { FormatDocument } from "../../src/controller/api/format-document.ts";
+import type { FormatDocument } from "../../src/controller/call-data/format-document.ts";
 import { addressText } from "../controller/controller-file.ts";
 import { writeMetadataDirectory } from "../storage/data/metadata-directory.ts";
 import { databaseOf, processFolder } from "../storage/databases/controller-databases.ts";

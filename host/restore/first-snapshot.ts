@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
 import { once } from "../../src/base/once.ts";
-import { highestEpochIn } from "../../src/controller/restore/renumbering.ts";
+import { highestEpochIn } from "../../src/controller/migration/restore/renumbering.ts";
 import type { MetadataRecord } from "../../src/protocol/metadata-record.ts";
 import type { EpochEnd } from "../../src/raft/storage/raft-log.ts";
 import { applyBatch } from "../../src/state/metadata-writer.ts";

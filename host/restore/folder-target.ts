@@ -3,13 +3,13 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { assert } from "../../src/base/assert.ts";
-import { tokenText } from "../../src/controller/api/access-token-text.ts";
-import type { FormatDocument } from "../../src/controller/api/format-document.ts";
+import { tokenText } from "../../src/controller/call-data/access-token-text.ts";
+import type { FormatDocument } from "../../src/controller/call-data/format-document.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../src/controller/config/administrator.ts";
 import { STANDARD_AUTHORIZER } from "../../src/controller/config/controller-config.ts";
-import { sqlStores } from "../../src/controller/node-stores.ts";
-import { MAX_SOURCE_EPOCH } from "../../src/controller/restore/takeover.ts";
-import { SnapshotUpload } from "../../src/controller/snapshot-upload.ts";
+import { MAX_SOURCE_EPOCH } from "../../src/controller/migration/restore/takeover.ts";
+import { SnapshotUpload } from "../../src/controller/node/snapshot-upload.ts";
+import { sqlStores } from "../../src/controller/storage/node-stores.ts";
 import { MAX_CONTROLLERS } from "../../workers/bindings/placement.ts";
 import { AUTHENTICATION_REQUIRED } from "../../workers/gateway/auth/access.ts";
 import { firstAccessToken } from "../../workers/gateway/auth/bootstrap.ts";

@@ -7,13 +7,13 @@ import {
   renumberedEpoch,
   renumberedId,
   type SourceSnapshot,
-} from "../../src/controller/restore/renumbering.ts";
+} from "../../src/controller/migration/restore/renumbering.ts";
 import {
   epochByClock,
   MAX_SOURCE_EPOCH,
   MS_PER_EPOCH,
   takeoverEpoch,
-} from "../../src/controller/restore/takeover.ts";
+} from "../../src/controller/migration/restore/takeover.ts";
 import { showProgress } from "../output/progress.ts";
 import type { FirstSnapshot } from "./first-snapshot.ts";
 import type { Source } from "./source.ts";

@@ -3,7 +3,7 @@
 import { connect } from "node:net";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
-import type { Address } from "../../src/controller/properties/node-config.ts";
+import type { Address } from "../../src/controller/config/properties/node-config.ts";
 import type { ControllerFile } from "../controller/controller-file.ts";
 import { openCertificates } from "../controller/network.ts";
 import { caughtUpBetween, describeQuorum, type Quorum } from "../controller/other-voters.ts";

@@ -1,9 +1,9 @@
 // Writes what a replica stores for Raft, in the files of Apache Kafka or in the database of Quorate. Batches of the log keep their bytes.
 
 import { dirname, join } from "node:path";
-import type { FormatDocument } from "../../src/controller/api/format-document.ts";
-import { snapshotName } from "../../src/controller/api/snapshots.ts";
-import { sqlSourceStores, sqlStores } from "../../src/controller/node-stores.ts";
+import type { FormatDocument } from "../../src/controller/call-data/format-document.ts";
+import { snapshotName } from "../../src/controller/call-data/snapshots.ts";
+import { sqlSourceStores, sqlStores } from "../../src/controller/storage/node-stores.ts";
 import type { Batch } from "../../src/protocol/record-batch.ts";
 import type { ElectionState } from "../../src/raft/storage/election-store.ts";
 import type { EpochEnd } from "../../src/raft/storage/raft-log.ts";

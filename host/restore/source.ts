@@ -3,9 +3,9 @@
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { DamageError } from "../../src/base/damage-error.ts";
-import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
+import type { ControllerEndpoint } from "../../src/controller/call-data/controller-facts.ts";
 import { LISTENER_NAME } from "../../src/controller/config/membership.ts";
-import { MAX_SOURCE_EPOCH } from "../../src/controller/restore/takeover.ts";
+import { MAX_SOURCE_EPOCH } from "../../src/controller/migration/restore/takeover.ts";
 import type { Address } from "../../src/raft/membership/peer-endpoints.ts";
 import { MAX_END_OFFSET } from "../../workers/gateway/backup/backup-header.ts";
 import { requireStopped } from "../storage/data/data-lock.ts";

@@ -1,6 +1,6 @@
 // The new controllers of a restore, an import or an export.
 
-import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
+import type { ControllerEndpoint } from "../../src/controller/call-data/controller-facts.ts";
 import { DEFAULT_KAFKA_PORT, LOOPBACK } from "../ports.ts";
 import type { Risk } from "./checks.ts";
 import type { Source } from "./source.ts";

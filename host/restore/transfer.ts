@@ -1,7 +1,7 @@
 // The steps that `quorate recover`, `restore`, `migrate import` and `migrate export` share: read and check the source, print the plan, write the target.
 
 import type { QuorateClient } from "../../client/quorate-client.ts";
-import { takeoverBatches, takeoverEpoch } from "../../src/controller/restore/takeover.ts";
+import { takeoverBatches, takeoverEpoch } from "../../src/controller/migration/restore/takeover.ts";
 import type { Address } from "../../src/raft/membership/peer-endpoints.ts";
 import { NO_ELECTION } from "../../src/raft/storage/election-store.ts";
 import { newVoters } from "../../workers/gateway/quorum/create-cluster.ts";

@@ -5,11 +5,11 @@
  */
 
 import type { Sql } from "../base/sql.ts";
-import { CallDispatcher } from "./call-dispatcher.ts";
-import type { ApiRequest } from "./call-table.ts";
-import type { ControllerParts } from "./controller-parts.ts";
-import { NodeConnections } from "./node-connections.ts";
-import { createContext, type NodeContext } from "./node-context.ts";
+import { CallDispatcher } from "./node/call-dispatcher.ts";
+import type { ApiRequest } from "./node/call-table.ts";
+import type { ControllerParts } from "./node/controller-parts.ts";
+import { NodeConnections } from "./node/node-connections.ts";
+import { createContext, type NodeContext } from "./node/node-context.ts";
 import type {
   ControllerNode,
   KnownQuorum,
@@ -17,10 +17,10 @@ import type {
   NodeEvent,
   NodeOptions,
   SendBeforeWrite,
-} from "./node-event.ts";
-import { NodePeers } from "./node-peers.ts";
-import { NodeStorage, type State } from "./node-storage.ts";
-import { type Database, sqlDatabase } from "./node-stores.ts";
+} from "./node/node-event.ts";
+import { NodePeers } from "./node/node-peers.ts";
+import { NodeStorage, type State } from "./node/node-storage.ts";
+import { type Database, sqlDatabase } from "./storage/node-stores.ts";
 
 /** Creates a controller on its database, which may be empty. */
 export function createControllerNode(sql: Sql, options: NodeOptions): NodeWithParts {

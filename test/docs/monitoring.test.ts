@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { FAULT_NAMES } from "../../src/controller/api/faults.ts";
+import { FAULT_NAMES } from "../../src/controller/call-data/faults.ts";
 import { CERTIFICATES_HEADER } from "../../workers/gateway/http/front-headers.ts";
 import { ROOT, testFolder } from "../support/command.ts";
 import { LiveGateway } from "../unit/gateway/live-gateway.ts";

@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { QuorateClient } from "../../client/quorate-client.ts";
 import { freePorts } from "../../host/ports.ts";
-import { FOLLOWER_ID } from "../../src/controller/api/follower.ts";
+import { FOLLOWER_ID } from "../../src/controller/call-data/follower.ts";
 import { HostedController } from "../harness/controllers.ts";
 import { waitUntil } from "../harness/kafka/deadline.ts";
 import { quorate } from "./command.ts";

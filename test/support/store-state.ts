@@ -1,7 +1,7 @@
 /** Brings the state table of a stopped controller up to date. */
 
 import type { NodeSql } from "../../host/storage/databases/node-sql.ts";
-import { ApplyingLog } from "../../src/controller/metadata/applying-log.ts";
+import { ApplyingLog } from "../../src/controller/engine/metadata/applying-log.ts";
 import { SqlSnapshotStore } from "../../src/raft/storage/snapshot-store.ts";
 import { Snapshots } from "../../src/raft/storage/snapshots.ts";
 import { SqlLog } from "../../src/raft/storage/sql-log.ts";

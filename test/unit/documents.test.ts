@@ -1,9 +1,9 @@
 /** The documents match the sources: the files and sections that they name exist, and the groups of folders are complete. */
 
 import { existsSync, globSync, readFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { expect, test } from "vitest";
-import { FAULT_NAMES } from "../../src/controller/api/faults.ts";
+import { FAULT_NAMES } from "../../src/controller/call-data/faults.ts";
 import { anchorOf } from "../../tools/site/links.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -17,9 +17,20 @@ const SOURCES = globSync("{src,client,workers,host,cli,console,test,tools}/**", 
 
 const CODE_MAP = "docs/internals/code-map.md";
 /** Folders whose groups the code map describes, lowest first. */
-const GROUPED = ["src/state", "src/controller", "workers/controller", "workers/gateway"];
+const GROUPED = [
+  "src/state",
+  "src/controller",
+  "src/controller/requests",
+  "workers/controller",
+  "workers/gateway",
+];
 
 const textOf = (path: string): string => readFileSync(join(ROOT, path), "utf8");
+
+function importsOf(file: string): string[] {
+  const paths = [...textOf(file).matchAll(/ from "(\.[^"]+)"/g)];
+  return paths.map(([, path = ""]) => join(dirname(file), path));
+}
 
 function anchorsOf(document: string): string[] {
   const headings = [...textOf(document).matchAll(/^#+ (.*)$/gm)];
@@ -74,19 +85,22 @@ test("the page about metrics names every alert", () => {
 });
 
 test.each(GROUPED)("the code map lists every group of %s below the groups it imports", (folder) => {
-  const [, table = ""] = textOf(CODE_MAP).split(`\n\`${folder}\`:\n`);
+  const [, table = ""] = textOf(CODE_MAP).split(new RegExp(`\n\`${folder}\`.*:\n`));
   const [rows = ""] = table.trimStart().split("\n\n");
   const cells = rows.split("\n").map((row) => row.split("|")[1] ?? "");
   const groups = cells.flatMap((cell) =>
-    [...cell.matchAll(/`(\w+)`/g)].map(([, name = ""]) => name),
+    [...cell.matchAll(/`([\w-]+)`/g)].map(([, name = ""]) => name),
   );
   // By their files: git leaves empty folders behind when files move.
-  const files = globSync(`${folder}/*/*.ts`, { cwd: ROOT });
-  const names = new Set(files.map((file) => basename(dirname(file))));
-  expect(groups.toSorted()).toEqual([...names].toSorted());
+  const files = globSync(`${folder}/*/**/*.ts`, { cwd: ROOT });
+  const groupOf = (path: string) => relative(folder, path).split("/")[0] ?? "";
+  expect(groups.toSorted()).toEqual([...new Set(files.map(groupOf))].toSorted());
   for (const [index, group] of groups.entries()) {
-    const sources = globSync(`${folder}/${group}/*.ts`, { cwd: ROOT }).map(textOf).join("\n");
-    const imported = [...sources.matchAll(/ from "\.\.\/(\w+)\//g)].map(([, name = ""]) => name);
+    const imported = files
+      .filter((file) => groupOf(file) === group)
+      .flatMap(importsOf)
+      .filter((path) => files.includes(path))
+      .map(groupOf);
     expect(groups.slice(0, index + 1)).toEqual(expect.arrayContaining([...new Set(imported)]));
   }
 });

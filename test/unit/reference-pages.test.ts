@@ -2,9 +2,9 @@
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { ignoredProperties } from "../../src/controller/properties/ignored-properties.ts";
-import { nodeConfig } from "../../src/controller/properties/node-config.ts";
-import { COMMON_PROPERTIES } from "../../src/controller/properties/typed-property.ts";
+import { ignoredProperties } from "../../src/controller/config/properties/ignored-properties.ts";
+import { nodeConfig } from "../../src/controller/config/properties/node-config.ts";
+import { COMMON_PROPERTIES } from "../../src/controller/config/properties/typed-property.ts";
 import { CONTROLLER_DEFAULTS } from "../../src/state/configs/broker-config.ts";
 import { parseProperties } from "../../src/state/java/java-properties.ts";
 import { referencePages } from "../../tools/reference/reference-pages.ts";

@@ -4,7 +4,7 @@ import { LatencyHistogram } from "../../src/base/latency-histogram.ts";
 import {
   type ControllerFacts,
   UNFORMATTED_MEMBER,
-} from "../../src/controller/api/controller-facts.ts";
+} from "../../src/controller/call-data/controller-facts.ts";
 import { ZERO_COUNTS } from "../../src/state/table/cluster-counts.ts";
 import { CERTIFICATES_HEADER } from "../../workers/gateway/http/front-headers.ts";
 import { certificateFamily } from "../../workers/gateway/metrics/certificate-family.ts";

@@ -1,6 +1,6 @@
 // What the registry of a deployment knows about each of its clusters, and the requests that change it.
 
-import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
+import type { ControllerEndpoint } from "../../src/controller/call-data/controller-facts.ts";
 
 /** The cluster at the base URL of the gateway. Every cluster is also below `/clusters/<name>`. */
 export const DEFAULT_CLUSTER = "default";

@@ -1,6 +1,6 @@
 // The RPC methods through which the gateway, the peers and a local host call a controller.
 
-import type { GatewayCall, GatewayReply } from "../../src/controller/node-event.ts";
+import type { GatewayCall, GatewayReply } from "../../src/controller/node/node-event.ts";
 import type { LifecycleReply, LifecycleRequest } from "./lifecycle.ts";
 
 /** The RPC methods of a controller, for the gateway and for its peers. */

@@ -1,7 +1,7 @@
 // Creates stubs of the controllers that run as Durable Objects, in this process or on Cloudflare.
 
 import { logJson } from "../../src/base/log-json.ts";
-import { faultOfError } from "../../src/controller/api/faults.ts";
+import { faultOfError } from "../../src/controller/call-data/faults.ts";
 import type { ControllerStub } from "./controller-rpc.ts";
 
 import { clusterKeyOf, type Env, isControllerId } from "./env.ts";

@@ -11,9 +11,9 @@ import {
   type FaultCounts,
   type FaultReport,
   faultOfError,
-} from "../../src/controller/api/faults.ts";
-import { Faults } from "../../src/controller/health/faults.ts";
-import { EventLog } from "../../src/controller/reporting/event-log.ts";
+} from "../../src/controller/call-data/faults.ts";
+import { EventLog } from "../../src/controller/engine/reporting/event-log.ts";
+import { Faults } from "../../src/controller/engine/reporting/faults.ts";
 
 /** So many failures within the window are a loop. The platform evicts an idle object after 10 s at the earliest. */
 const LOOP_FAILURES = 5;

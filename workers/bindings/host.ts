@@ -3,8 +3,8 @@
 
 import { assert } from "../../src/base/assert.ts";
 import type { Damage } from "../../src/base/damage-error.ts";
-import type { FormatDocument } from "../../src/controller/api/format-document.ts";
-import type { Salvaged } from "../../src/controller/node-event.ts";
+import type { FormatDocument } from "../../src/controller/call-data/format-document.ts";
+import type { Salvaged } from "../../src/controller/node/node-event.ts";
 
 export type Host =
   /** The hosted platform, or Miniflare in its place. Only here do controllers park, and do clusters have a registry. */

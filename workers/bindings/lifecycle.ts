@@ -1,7 +1,7 @@
 // The requests that create and delete a controller on Cloudflare.
 
 import type { Uuid } from "../../src/base/uuid.ts";
-import type { FormatDocument } from "../../src/controller/api/format-document.ts";
+import type { FormatDocument } from "../../src/controller/call-data/format-document.ts";
 import type { VoterView } from "./voter-view.ts";
 
 export type LifecycleRequest =

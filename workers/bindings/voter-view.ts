@@ -1,8 +1,8 @@
 // The voters of a hosted quorum as this isolate knows them. Each controller adds the voters of its log to its replies, and the
 // object of a removed one names its successors. The ids in the bindings are only where the search begins.
 
-import type { ControllerEndpoint } from "../../src/controller/api/controller-facts.ts";
-import type { KnownQuorum } from "../../src/controller/node-event.ts";
+import type { ControllerEndpoint } from "../../src/controller/call-data/controller-facts.ts";
+import type { KnownQuorum } from "../../src/controller/node/node-event.ts";
 import { compareEnds, type EpochEnd } from "../../src/raft/storage/raft-log.ts";
 import type { ClusterRecord } from "./cluster-record.ts";
 

@@ -2,7 +2,7 @@
 // `Peers` and the timer pass events to the `Runtime`, which passes the effects to the other parts.
 
 import { controllerConfig } from "../../src/controller/config/controller-config.ts";
-import type { NodeEvent, NodeFactory } from "../../src/controller/node-event.ts";
+import type { NodeEvent, NodeFactory } from "../../src/controller/node/node-event.ts";
 import type { LimitName } from "../../src/limits/limit-counts.ts";
 import { controllerProperties } from "../bindings/env.ts";
 import { isCloudflare } from "../bindings/host.ts";

@@ -2,9 +2,9 @@
 // leads gateways to them, and keeps the object from being formatted by anything but a new request to add its id.
 
 import type { Uuid } from "../../src/base/uuid.ts";
-import type { ControllerStatus } from "../../src/controller/api/controller-status.ts";
-import type { ApiReply } from "../../src/controller/call-table.ts";
-import type { GatewayCall } from "../../src/controller/node-event.ts";
+import type { ControllerStatus } from "../../src/controller/call-data/controller-status.ts";
+import type { ApiReply } from "../../src/controller/node/call-table.ts";
+import type { GatewayCall } from "../../src/controller/node/node-event.ts";
 import { createParkingNode } from "../../src/controller/parking/parking-node.ts";
 import { RECORD_KEY } from "../bindings/cluster-record.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";

@@ -1,6 +1,6 @@
 // Starts a controller, and reports a failed start as a fault.
 
-import { UnsupportedStorageError } from "../../src/controller/format-store.ts";
+import { UnsupportedStorageError } from "../../src/controller/storage/format-store.ts";
 import { controllerIdOfName } from "../bindings/controller-stub.ts";
 import { clusterKeyOf, type Env } from "../bindings/env.ts";
 import { localStorageOf } from "../bindings/host.ts";

@@ -1,7 +1,7 @@
 import { decode, encode } from "cborg/extended";
 import * as v from "valibot";
 import { parseClientJson } from "../../src/base/client-json.ts";
-import { type ApiRequest, RELAYED_REQUEST } from "../../src/controller/call-table.ts";
+import { type ApiRequest, RELAYED_REQUEST } from "../../src/controller/node/call-table.ts";
 import {
   isBatchedRead,
   isCoalescedLogRead,

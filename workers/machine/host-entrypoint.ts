@@ -1,8 +1,8 @@
 // What a local host asks of one of its processes. Only the host can reach this entry point, through a private socket.
 
 import { WorkerEntrypoint } from "cloudflare:workers";
-import type { ControllerStatus } from "../../src/controller/api/controller-status.ts";
-import type { ApiReply } from "../../src/controller/call-table.ts";
+import type { ControllerStatus } from "../../src/controller/call-data/controller-status.ts";
+import type { ApiReply } from "../../src/controller/node/call-table.ts";
 import type { ControllerStub } from "../bindings/controller-rpc.ts";
 import { controllerStub } from "../bindings/controller-stub.ts";
 import type { Env } from "../bindings/env.ts";

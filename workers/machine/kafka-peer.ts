@@ -1,10 +1,10 @@
 // The Kafka connections to one other controller, and the log lines about their failures.
 
-import type { RestoreOrigin } from "../../src/controller/api/restore.ts";
-import type { PeerProblem } from "../../src/controller/health/peer-watch.ts";
-import type { KnownQuorum } from "../../src/controller/node-event.ts";
+import type { RestoreOrigin } from "../../src/controller/call-data/restore.ts";
+import { clipped, type LogFields } from "../../src/controller/engine/reporting/event-lines.ts";
+import type { KnownQuorum } from "../../src/controller/node/node-event.ts";
 import type { PeerSoftware } from "../../src/controller/quorum/apache-peers.ts";
-import { clipped, type LogFields } from "../../src/controller/reporting/event-lines.ts";
+import type { PeerProblem } from "../../src/controller/quorum/peers/peer-watch.ts";
 import { FIRST_BOOTSTRAP_ID } from "../../src/raft/membership/peer-endpoints.ts";
 import type { Dialer } from "../bindings/host.ts";
 import { asError, MAX_PENDING_PER_PEER } from "../controller/peers/peer-transport.ts";

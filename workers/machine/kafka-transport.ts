@@ -1,9 +1,9 @@
 // Reaches the other controllers on their controller listeners, as an Apache controller does (docs/internals/transport.md).
 
 import { attempt } from "../../src/base/malformed-error.ts";
-import type { RestoreOrigin } from "../../src/controller/api/restore.ts";
-import type { ApiReply, ApiRequest } from "../../src/controller/call-table.ts";
-import { isPeerMessage, type PeerCall } from "../../src/controller/health/peer-messages.ts";
+import type { RestoreOrigin } from "../../src/controller/call-data/restore.ts";
+import type { ApiReply, ApiRequest } from "../../src/controller/node/call-table.ts";
+import { isPeerMessage, type PeerCall } from "../../src/controller/quorum/peers/peer-messages.ts";
 import { APIS } from "../../src/protocol/apis.ts";
 import {
   type ControllerCall,

@@ -2,11 +2,11 @@
 
 import * as v from "valibot";
 import { ErrorCode } from "../../src/base/error-code.ts";
-import type { RestoreOrigin } from "../../src/controller/api/restore.ts";
-import { COUNT, ID } from "../../src/controller/health/peer-messages.ts";
-import type { QuorumConflict } from "../../src/controller/health/peer-watch.ts";
-import type { KnownQuorum } from "../../src/controller/node-event.ts";
+import type { RestoreOrigin } from "../../src/controller/call-data/restore.ts";
+import type { KnownQuorum } from "../../src/controller/node/node-event.ts";
 import type { PeerSoftware } from "../../src/controller/quorum/apache-peers.ts";
+import { COUNT, ID } from "../../src/controller/quorum/peers/peer-messages.ts";
+import type { QuorumConflict } from "../../src/controller/quorum/peers/peer-watch.ts";
 import { APIS } from "../../src/protocol/apis.ts";
 import {
   CONTROLLER_CALL,

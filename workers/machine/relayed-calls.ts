@@ -2,8 +2,8 @@
 // voter, which a broker has too unless voters are bound to principals.
 
 import { ErrorCode } from "../../src/base/error-code.ts";
-import type { RelayedCallEffect } from "../../src/controller/api/relayed-call.ts";
-import type { ApiRequest } from "../../src/controller/call-table.ts";
+import type { RelayedCallEffect } from "../../src/controller/call-data/relayed-call.ts";
+import type { ApiRequest } from "../../src/controller/node/call-table.ts";
 import { MEMORY, SIZE } from "../../src/limits/limits.ts";
 import { encodeCallError, encodeCallResponse } from "../../src/protocol/controller-call.ts";
 import type { ControllerRpc, RelayedCall } from "../bindings/controller-rpc.ts";

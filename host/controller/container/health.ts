@@ -2,8 +2,8 @@
 // a majority. `/readyz` cannot tell that, because it describes the quorum.
 
 import { join, resolve } from "node:path";
-import type { ControllerStatus } from "../../../src/controller/api/controller-status.ts";
-import { nodeConfig } from "../../../src/controller/properties/node-config.ts";
+import type { ControllerStatus } from "../../../src/controller/call-data/controller-status.ts";
+import { nodeConfig } from "../../../src/controller/config/properties/node-config.ts";
 import { resolveConfigProviders } from "../config-providers.ts";
 import { statusAt } from "../own-status.ts";
 import { containerProperties, type Variables } from "./variables.ts";

@@ -3,7 +3,7 @@
 
 import type { Socket } from "node:net";
 import { ErrorCode, errorName } from "../../../src/base/error-code.ts";
-import type { Address } from "../../../src/controller/properties/node-config.ts";
+import type { Address } from "../../../src/controller/config/properties/node-config.ts";
 import { APIS } from "../../../src/protocol/apis.ts";
 import { inMetadataTopic } from "../../../src/raft/metadata-partition.ts";
 import type { ApiVersionRange, DialRequest } from "../../../workers/machine/dial.ts";

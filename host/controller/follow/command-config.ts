@@ -4,7 +4,7 @@ import {
   SECURITY_PROTOCOLS,
   usesSasl,
   usesTls,
-} from "../../../src/controller/properties/listeners.ts";
+} from "../../../src/controller/config/properties/listeners.ts";
 import { parseJaasConfig } from "../../../src/protocol/sasl/jaas-config.ts";
 import { isSaslMechanism, SASL_MECHANISMS } from "../../../src/protocol/sasl/mechanisms.ts";
 import type { SaslLogin } from "../../../src/protocol/sasl/sasl-client.ts";

@@ -1,8 +1,11 @@
 // Turns the options of `quorate format` into a format document, with the rules and messages of Kafka's StorageTool.
 
 import { Refusal } from "../../../src/base/refusal.ts";
-import type { FormatDocument, InitialVoter } from "../../../src/controller/api/format-document.ts";
-import type { NodeConfig } from "../../../src/controller/properties/node-config.ts";
+import type {
+  FormatDocument,
+  InitialVoter,
+} from "../../../src/controller/call-data/format-document.ts";
+import type { NodeConfig } from "../../../src/controller/config/properties/node-config.ts";
 import { KRAFT_FEATURE } from "../../../src/state/features/features.ts";
 import { resolveFormat } from "../../../src/state/features/format-levels.ts";
 import { METADATA_FEATURE } from "../../../src/state/features/metadata-version.ts";

@@ -2,7 +2,7 @@
 
 import { existsSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
-import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
+import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
 import { levelName, METADATA_FEATURE } from "../../../src/state/features/metadata-version.ts";
 import { newUuid } from "../../../workers/gateway/http/kafka-uuid.ts";
 import { whileLocked } from "../../storage/data/data-lock.ts";

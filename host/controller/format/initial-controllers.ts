@@ -1,8 +1,8 @@
 // The value of `--initial-controllers`, with the messages of Kafka's DynamicVoters.
 
 import { isUuid, type Uuid } from "../../../src/base/uuid.ts";
-import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
-import { MAX_PORT } from "../../../src/controller/properties/listeners.ts";
+import type { ControllerEndpoint } from "../../../src/controller/call-data/controller-facts.ts";
+import { MAX_PORT } from "../../../src/controller/config/properties/listeners.ts";
 import { parseInteger } from "../../../src/state/java/java-text.ts";
 import { isReservedDirectoryId } from "../../storage/data/meta-properties.ts";
 

@@ -1,7 +1,7 @@
 // The value of `--add-scram`, with the rules and messages of Kafka's ScramParser. No message repeats a password.
 
 import { pbkdf2Sync, randomBytes } from "node:crypto";
-import type { BootstrapCredential } from "../../../src/controller/api/format-document.ts";
+import type { BootstrapCredential } from "../../../src/controller/call-data/format-document.ts";
 import { MAX_ITERATIONS, MIN_ITERATIONS } from "../../../src/protocol/sasl/scram-proofs.ts";
 import { scramKeys } from "../../../src/state/credentials/scram-keys.ts";
 import { parseInteger, splitJava } from "../../../src/state/java/java-text.ts";

@@ -13,7 +13,7 @@ import {
 import {
   voterPrincipalProblem,
   voterPrincipals,
-} from "../../../src/controller/properties/voter-principals.ts";
+} from "../../../src/controller/config/properties/voter-principals.ts";
 import type { CertificateExpiry } from "../../../workers/gateway/http/front-headers.ts";
 import { type WriteLine, writeEvent } from "../../output/write-event.ts";
 import { cipherOptions } from "./cipher-options.ts";

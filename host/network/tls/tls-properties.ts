@@ -1,7 +1,7 @@
 // The `ssl.*` properties of one listener. A property with the listener's prefix overrides the one without.
 
-import type { Definitions } from "../../../src/controller/properties/definitions/definition.ts";
-import { TLS_PROPERTIES } from "../../../src/controller/properties/definitions/listener-properties.ts";
+import type { Definitions } from "../../../src/controller/config/properties/definitions/definition.ts";
+import { TLS_PROPERTIES } from "../../../src/controller/config/properties/definitions/listener-properties.ts";
 import { trimJava } from "../../../src/state/java/java-text.ts";
 
 /** HTTPS stands for the listener of `quorate.http.listener`. */

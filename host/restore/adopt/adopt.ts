@@ -3,8 +3,8 @@
 
 import { join } from "node:path";
 import { present } from "../../../src/base/assert.ts";
-import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
-import { voterLogin } from "../../../src/controller/properties/sasl-config.ts";
+import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
+import { voterLogin } from "../../../src/controller/config/properties/sasl-config.ts";
 import { endpointOn } from "../../../src/raft/membership/voter-set.ts";
 import { type ElectionState, NO_ELECTION } from "../../../src/raft/storage/election-store.ts";
 import { METADATA_FEATURE } from "../../../src/state/features/metadata-version.ts";

@@ -2,8 +2,8 @@
 
 import { present } from "../../../src/base/assert.ts";
 import { complete } from "../../../src/base/steps.ts";
-import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
-import { VOTER_PRINCIPALS_PROPERTY } from "../../../src/controller/properties/voter-principals.ts";
+import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
+import { VOTER_PRINCIPALS_PROPERTY } from "../../../src/controller/config/properties/voter-principals.ts";
 import { KRAFT_FEATURE } from "../../../src/state/features/features.ts";
 import { levelName, METADATA_FEATURE } from "../../../src/state/features/metadata-version.ts";
 import { maintenanceIds } from "../../../src/state/partitions/leader-election.ts";

@@ -1,6 +1,6 @@
 // The last step of `--adopt` before it changes the directory: everything else that the start needs.
 
-import { HTTP_LISTENER_PROPERTY } from "../../../src/controller/properties/node-config.ts";
+import { HTTP_LISTENER_PROPERTY } from "../../../src/controller/config/properties/node-config.ts";
 import type { ControllerFile } from "../../controller/controller-file.ts";
 import type { Certificates } from "../../controller/network.ts";
 import { checkAddresses } from "../../network/front/acceptor.ts";

@@ -1,7 +1,7 @@
 // Runs the steps of a controller's start for the properties files of `quorate migrate check`, while Apache still runs.
 
-import type { Properties } from "../../../src/controller/properties/listeners.ts";
-import { HTTP_LISTENER_PROPERTY } from "../../../src/controller/properties/node-config.ts";
+import type { Properties } from "../../../src/controller/config/properties/listeners.ts";
+import { HTTP_LISTENER_PROPERTY } from "../../../src/controller/config/properties/node-config.ts";
 import type { ControllerFile } from "../../controller/controller-file.ts";
 import { openCertificates } from "../../controller/network.ts";
 import { checkAddresses } from "../../network/front/acceptor.ts";

@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import { listed } from "../../../src/base/name-list.ts";
-import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
+import type { ControllerEndpoint } from "../../../src/controller/call-data/controller-facts.ts";
 import { LISTENER_NAME } from "../../../src/controller/config/membership.ts";
 import {
   isLevel,

@@ -4,12 +4,12 @@ import { controllerConfig } from "../../../src/controller/config/controller-conf
 import {
   controllerListenerNames,
   type Properties,
-} from "../../../src/controller/properties/listeners.ts";
-import { unsupportedProperties } from "../../../src/controller/properties/refused-properties.ts";
+} from "../../../src/controller/config/properties/listeners.ts";
+import { unsupportedProperties } from "../../../src/controller/config/properties/refused-properties.ts";
 import {
   UnsupportedMechanismError,
   voterLogin,
-} from "../../../src/controller/properties/sasl-config.ts";
+} from "../../../src/controller/config/properties/sasl-config.ts";
 import { listItems } from "../../../src/state/java/java-text.ts";
 import { resolveConfigProviders } from "../../controller/config-providers.ts";
 import { type ControllerFile, controllerFileOf } from "../../controller/controller-file.ts";

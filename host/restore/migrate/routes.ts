@@ -1,8 +1,8 @@
 // The routes from Apache's controllers to Quorate: which one applies to a cluster, and its steps. docs/operating/migration.md and import.md explain them.
 
 import { listed } from "../../../src/base/name-list.ts";
-import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
-import { BOOTSTRAP_SERVERS } from "../../../src/controller/properties/node-config.ts";
+import type { ControllerEndpoint } from "../../../src/controller/call-data/controller-facts.ts";
+import { BOOTSTRAP_SERVERS } from "../../../src/controller/config/properties/node-config.ts";
 import { addressText } from "../../controller/controller-file.ts";
 import { LOOPBACK } from "../../ports.ts";
 import { freeIds } from "../target.ts";

@@ -1,7 +1,7 @@
 // Finds the nodes that a controller with given properties would refuse, or that would refuse it.
 
-import { SECURITY_PROTOCOLS } from "../../../src/controller/properties/listeners.ts";
-import { voterLogin } from "../../../src/controller/properties/sasl-config.ts";
+import { SECURITY_PROTOCOLS } from "../../../src/controller/config/properties/listeners.ts";
+import { voterLogin } from "../../../src/controller/config/properties/sasl-config.ts";
 import type { Endpoint } from "../../../src/raft/membership/voter-set.ts";
 import type { BrokerState } from "../../../src/state/model/metadata-view.ts";
 import { PeerFailure } from "../../../workers/machine/dial.ts";

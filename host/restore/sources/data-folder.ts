@@ -3,9 +3,9 @@
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Sql } from "../../../src/base/sql.ts";
-import { UnsupportedStorageError } from "../../../src/controller/format-store.ts";
-import { sqlSourceStores } from "../../../src/controller/node-stores.ts";
 import { bootstrapEndpointsOf } from "../../../src/controller/quorum/hosted-quorum.ts";
+import { UnsupportedStorageError } from "../../../src/controller/storage/format-store.ts";
+import { sqlSourceStores } from "../../../src/controller/storage/node-stores.ts";
 import { type Batch, readBatches } from "../../../src/protocol/record-batch.ts";
 import type { RaftLog } from "../../../src/raft/storage/raft-log.ts";
 import type { Snapshot } from "../../../src/raft/storage/snapshot-store.ts";

@@ -5,7 +5,7 @@ import { pipeline } from "node:stream/promises";
 import * as v from "valibot";
 import { QuorateError } from "../../../client/http/quorate-error.ts";
 import { QuorateClient } from "../../../client/quorate-client.ts";
-import { FOLLOWER_ID } from "../../../src/controller/api/follower.ts";
+import { FOLLOWER_ID } from "../../../src/controller/call-data/follower.ts";
 import { COPY_HEADER } from "../../../workers/gateway/backup/controller-copy.ts";
 import { explain } from "../../output/explain.ts";
 import { throwIfOutdated } from "../../output/outdated-build.ts";

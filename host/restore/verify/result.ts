@@ -1,6 +1,6 @@
 // The result of `quorate verify`, as a table with advice or as JSON.
 
-import type { VoterState } from "../../../src/controller/api/verification.ts";
+import type { VoterState } from "../../../src/controller/call-data/verification.ts";
 import { tableLines } from "../../output/table.ts";
 
 export interface ControllerResult {

@@ -1,7 +1,10 @@
 // Verifies the data folder of a stopped quorum. It works on copies of the databases, because SQLite writes to one that it opens.
 
 import { existsSync } from "node:fs";
-import { judged, majorityOf } from "../../../src/controller/verification/comparison-round.ts";
+import {
+  judged,
+  majorityOf,
+} from "../../../src/controller/repair/verification/comparison-round.ts";
 import type { EpochEnd, StoredLog } from "../../../src/raft/storage/raft-log.ts";
 import { controllerIdsOf } from "../../storage/data/controller-ids.ts";
 import { requireStopped } from "../../storage/data/data-lock.ts";

@@ -12,7 +12,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { present } from "../../../src/base/assert.ts";
-import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
+import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
 import { processFolder, STORAGE_FOLDER } from "../databases/controller-databases.ts";
 import { createPrivateFolder, flush, writeDurableFile } from "../secrets/private-files.ts";
 import { META_PROPERTIES, type MetaProperties, writeMetaProperties } from "./meta-properties.ts";

@@ -3,7 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { parseEnv } from "node:util";
-import { splitProperty } from "../../../src/controller/properties/listeners.ts";
+import { splitProperty } from "../../../src/controller/config/properties/listeners.ts";
 import { brokerConfigType } from "../../../src/state/configs/broker-config.ts";
 import { isLoopbackName } from "../../../workers/gateway/auth/access.ts";
 import { writePrivateFile } from "./private-files.ts";

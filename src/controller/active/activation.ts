@@ -7,8 +7,8 @@ import type { LeaderChange } from "../../raft/role-history.ts";
 import { accessTokenRecord } from "../../state/credentials/access-token.ts";
 import { bootstrapRecords } from "../../state/features/format-levels.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
-import type { FirstAccessToken } from "../api/access-tokens.ts";
-import type { BootstrapCredential, FormatDocument } from "../api/format-document.ts";
+import type { FirstAccessToken } from "../call-data/access-tokens.ts";
+import type { BootstrapCredential, FormatDocument } from "../call-data/format-document.ts";
 import type { ControllerConfig } from "../config/controller-config.ts";
 
 interface ActivationContext {

@@ -14,10 +14,10 @@ import { isMaintenanceChanging } from "../../state/brokers/maintenance-progress.
 import { MutationQuotas } from "../../state/quotas/mutation-quota.ts";
 import { administratorProblem } from "../config/administrator.ts";
 import type { Settings } from "../config/settings.ts";
-import type { QuorumClock } from "../health/quorum-clock.ts";
-import { missingRegistrationRecords } from "../membership/own-registration.ts";
+import type { EventLog } from "../engine/reporting/event-log.ts";
 import type { ApachePeers } from "../quorum/apache-peers.ts";
-import type { EventLog } from "../reporting/event-log.ts";
+import { missingRegistrationRecords } from "../quorum/membership/own-registration.ts";
+import type { QuorumClock } from "../quorum/peers/quorum-clock.ts";
 import { electionRecords, missingBootstrapRecords } from "./activation.ts";
 import { BrokerMonitor } from "./broker-monitor.ts";
 import { CommitPipeline, type PipelineParts } from "./commit-pipeline.ts";

@@ -17,13 +17,13 @@ import {
   decideRemoveExpiredIdempotencyKeys,
 } from "../../state/idempotency/decide-idempotency-expiry.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
-import { MAX_RETENTION_MS } from "../api/idempotency.ts";
-import { MAX_CLOCK_SKEW_MS } from "../health/clock-comparison.ts";
-import { CLOCK_RETRY_MS } from "../health/quorum-clock.ts";
+import { MAX_RETENTION_MS } from "../call-data/idempotency.ts";
 import {
   missingRegistrationRecords,
   REGISTRATION_CHECK_INTERVAL_MS,
-} from "../membership/own-registration.ts";
+} from "../quorum/membership/own-registration.ts";
+import { MAX_CLOCK_SKEW_MS } from "../quorum/peers/clock-comparison.ts";
+import { CLOCK_RETRY_MS } from "../quorum/peers/quorum-clock.ts";
 import type { DecisionScope } from "./decision-scope.ts";
 import type { PeriodicTask, TaskName } from "./periodic-tasks.ts";
 

@@ -7,10 +7,10 @@ import type { BrokerSessions } from "../../state/brokers/broker-sessions.ts";
 import type { FailureDetector } from "../../state/brokers/failure-detector.ts";
 import type { MutationQuotas } from "../../state/quotas/mutation-quota.ts";
 import type { Settings } from "../config/settings.ts";
-import type { QuorumClock } from "../health/quorum-clock.ts";
-import type { ApplyingLog } from "../metadata/applying-log.ts";
-import type { LocalMetadata } from "../metadata/local-metadata.ts";
+import type { ApplyingLog } from "../engine/metadata/applying-log.ts";
+import type { LocalMetadata } from "../engine/metadata/local-metadata.ts";
 import type { ApachePeers } from "../quorum/apache-peers.ts";
+import type { QuorumClock } from "../quorum/peers/quorum-clock.ts";
 import type { CommitPipeline } from "./commit-pipeline.ts";
 import type { PolicyEnforcer } from "./policy-enforcer.ts";
 

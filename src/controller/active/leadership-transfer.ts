@@ -9,11 +9,11 @@ import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { Replica } from "../../raft/replica.ts";
 import type { LeaderProgress, RoleStatus, VoterStatus } from "../../raft/replica-views.ts";
 import { errorFields } from "../../state/model/decision.ts";
-import type { LocalMetadata } from "../metadata/local-metadata.ts";
+import type { LocalMetadata } from "../engine/metadata/local-metadata.ts";
+import type { Scheduler } from "../engine/scheduling/scheduler.ts";
 import type { ApachePeers } from "../quorum/apache-peers.ts";
 import { notControllerMessage } from "../quorum/not-controller.ts";
 import type { Responder } from "../quorum/responder.ts";
-import type { Scheduler } from "../scheduling/scheduler.ts";
 
 interface TransferParts {
   readonly replica: RoleStatus & VoterStatus & LeaderProgress & Pick<Replica, "resign">;

@@ -2,8 +2,8 @@
 
 import { encodeRecord } from "../../protocol/metadata-record.ts";
 import type { Replica } from "../../raft/replica.ts";
-import type { ApplyingLog } from "../metadata/applying-log.ts";
-import type { EventLog } from "../reporting/event-log.ts";
+import type { ApplyingLog } from "../engine/metadata/applying-log.ts";
+import type { EventLog } from "../engine/reporting/event-log.ts";
 import type { ActiveController } from "./active-controller.ts";
 
 interface LeadershipParts {

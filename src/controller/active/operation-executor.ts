@@ -12,7 +12,7 @@ import type { MetadataView } from "../../state/model/metadata-view.ts";
 import { isInProgress, type OperationState } from "../../state/model/operation-state.ts";
 import { decideOperationProgress } from "../../state/operations/decide-operation-progress.ts";
 import { MoveQueue, type Selection } from "../../state/operations/move-queue.ts";
-import { EPOCH_MARGIN } from "../restore/takeover.ts";
+import { EPOCH_MARGIN } from "../migration/restore/takeover.ts";
 import type { PipelineParts } from "./commit-pipeline.ts";
 import type { DecisionScope } from "./decision-scope.ts";
 

@@ -3,7 +3,7 @@
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
-import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
+import type { OffsetAndEpoch } from "../call-data/offset-and-epoch.ts";
 
 export interface PendingRead {
   /** As in `Task`. */

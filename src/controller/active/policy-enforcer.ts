@@ -9,11 +9,11 @@ import type { PolicyGuard, TopicPolicy } from "../../state/model/topic-policy.ts
 import { PolicyCheck } from "../../state/policies/policy-check.ts";
 import { lacksPolicies, readingPolicies } from "../../state/policies/policy-set.ts";
 import { hasTotal, TopicTotals } from "../../state/policies/topic-totals.ts";
-import type { QuorumClock } from "../health/quorum-clock.ts";
-import type { LocalMetadata } from "../metadata/local-metadata.ts";
-import type { ControllerMetrics } from "../reporting/controller-metrics.ts";
-import { clipped } from "../reporting/event-lines.ts";
-import type { EventLog } from "../reporting/event-log.ts";
+import type { LocalMetadata } from "../engine/metadata/local-metadata.ts";
+import type { ControllerMetrics } from "../engine/reporting/controller-metrics.ts";
+import { clipped } from "../engine/reporting/event-lines.ts";
+import type { EventLog } from "../engine/reporting/event-log.ts";
+import type { QuorumClock } from "../quorum/peers/quorum-clock.ts";
 
 interface EnforcerParts {
   readonly clock: Pick<QuorumClock, "timeMs">;

@@ -4,18 +4,18 @@ import type { RaftTiming } from "../../raft/timeouts/timing.ts";
 import { typeProblem } from "../../state/configs/broker-config.ts";
 import { topicDefaultsProblem } from "../../state/configs/topic-defaults.ts";
 import { trimJava } from "../../state/java/java-text.ts";
-import { connectionOverrides } from "../properties/connection-overrides.ts";
-import { quorumTiming } from "../properties/quorum-timing.ts";
-import { refuseUnsupported } from "../properties/refused-properties.ts";
-import { type ListenerSecurity, listenerSecurity } from "../properties/sasl-config.ts";
+import { connectionOverrides } from "./properties/connection-overrides.ts";
+import { quorumTiming } from "./properties/quorum-timing.ts";
+import { refuseUnsupported } from "./properties/refused-properties.ts";
+import { type ListenerSecurity, listenerSecurity } from "./properties/sasl-config.ts";
 import {
   type BooleanName,
   booleanProperty,
   type IntegerName,
   integerProperty,
   longProperty,
-} from "../properties/typed-property.ts";
-import { voterPrincipals } from "../properties/voter-principals.ts";
+} from "./properties/typed-property.ts";
+import { voterPrincipals } from "./properties/voter-principals.ts";
 
 /**
  * Names and defaults are Kafka's, except for the properties that begin with `quorate.`, and for the default of

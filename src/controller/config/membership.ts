@@ -4,9 +4,9 @@ import { present } from "../../base/assert.ts";
 import { type Uuid, ZERO_UUID } from "../../base/uuid.ts";
 import type { Address } from "../../raft/membership/peer-endpoints.ts";
 import type { Endpoint, Voter } from "../../raft/membership/voter-set.ts";
-import type { FormatDocument, InitialVoter } from "../api/format-document.ts";
-import { type Listener, type Properties, SECURITY_PROTOCOLS } from "../properties/listeners.ts";
-import { bootstrapServersOf, nodeConfig } from "../properties/node-config.ts";
+import type { FormatDocument, InitialVoter } from "../call-data/format-document.ts";
+import { type Listener, type Properties, SECURITY_PROTOCOLS } from "./properties/listeners.ts";
+import { bootstrapServersOf, nodeConfig } from "./properties/node-config.ts";
 
 /** The only listener of a hosted quorum. It is PLAINTEXT. */
 export const LISTENER_NAME = "CONTROLLER";

@@ -1,9 +1,9 @@
 /** The properties that protect a cluster, and that must therefore be equal on all its controllers. */
 
-import { listenerPrefix, listenerProperty, usesSasl, usesTls } from "../properties/listeners.ts";
-import { staticVoters } from "../properties/node-config.ts";
-import { VOTER_PRINCIPALS_PROPERTY } from "../properties/voter-principals.ts";
 import type { ControllerConfig } from "./controller-config.ts";
+import { listenerPrefix, listenerProperty, usesSasl, usesTls } from "./properties/listeners.ts";
+import { staticVoters } from "./properties/node-config.ts";
+import { VOTER_PRINCIPALS_PROPERTY } from "./properties/voter-principals.ts";
 
 /**
  * By property name, JSON values that are equal if the effects are. They contain nothing that is derived from a secret,

@@ -1,7 +1,7 @@
 /** What does not change while a formatted controller runs. */
 
 import type { TokenHmacs } from "../../state/credentials/token-hmacs.ts";
-import type { FormatDocument } from "../api/format-document.ts";
+import type { FormatDocument } from "../call-data/format-document.ts";
 import type { ControllerConfig } from "./controller-config.ts";
 import type { Membership } from "./membership.ts";
 

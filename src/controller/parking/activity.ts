@@ -2,7 +2,7 @@
 
 import { isValidTokenSecret } from "../../state/credentials/access-token.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
-import type { ApiRequest } from "../call-table.ts";
+import type { ApiRequest } from "../node/call-table.ts";
 
 interface ActivityContext {
   /** quorate.http.authentication.required */

@@ -1,12 +1,12 @@
 /** Decides whether a running controller has nothing left to do, and describes it for the time in which it is parked. */
 
-import { PARKED, type ParkedState } from "../api/parked.ts";
-import { GATEWAY } from "../authorization/callers.ts";
-import type { ApiRequest } from "../call-table.ts";
-import type { ControllerParts } from "../controller-parts.ts";
-import type { NodeEvent } from "../node-event.ts";
+import { PARKED, type ParkedState } from "../call-data/parked.ts";
+import type { ApiRequest } from "../node/call-table.ts";
+import type { ControllerParts } from "../node/controller-parts.ts";
+import type { NodeEvent } from "../node/node-event.ts";
 import { voterEndpoints } from "../quorum/quorum-description.ts";
-import { readCluster } from "../reads/read-metadata.ts";
+import { GATEWAY } from "../requests/authorization/callers.ts";
+import { readCluster } from "../requests/queries/read-metadata.ts";
 import { isActivity } from "./activity.ts";
 
 /** The pause before the next check of a controller that has no clients, but other work. */

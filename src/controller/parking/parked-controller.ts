@@ -3,12 +3,12 @@
 import { DamageError } from "../../base/damage-error.ts";
 import { Snapshots } from "../../raft/storage/snapshots.ts";
 import type { MetadataView } from "../../state/model/metadata-view.ts";
-import type { ParkedReply } from "../api/api.ts";
-import type { ParkedState } from "../api/parked.ts";
-import { tokenRefusal } from "../authorization/api-authentication.ts";
-import type { ApiReply, ApiRequest } from "../call-table.ts";
-import { ApplyingLog } from "../metadata/applying-log.ts";
-import type { NodeStores } from "../node-stores.ts";
+import type { ParkedReply } from "../call-data/api.ts";
+import type { ParkedState } from "../call-data/parked.ts";
+import { ApplyingLog } from "../engine/metadata/applying-log.ts";
+import type { ApiReply, ApiRequest } from "../node/call-table.ts";
+import { tokenRefusal } from "../requests/authorization/api-authentication.ts";
+import type { NodeStores } from "../storage/node-stores.ts";
 import { isActivity } from "./activity.ts";
 
 interface ParkedOptions {

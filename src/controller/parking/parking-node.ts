@@ -6,24 +6,24 @@
 import * as v from "valibot";
 import type { Sql } from "../../base/sql.ts";
 import { majorityOf } from "../../raft/progress/high-watermark.ts";
-import type { ParkedState } from "../api/parked.ts";
+import type { ParkedState } from "../call-data/parked.ts";
 import { controllerConfig } from "../config/controller-config.ts";
 import { createControllerNode, type NodeWithParts } from "../controller-node.ts";
-import type { ControllerParts } from "../controller-parts.ts";
-import {
-  COUNT,
-  ID,
-  isPeerMessage,
-  type MessageKind,
-  PeerMessages,
-} from "../health/peer-messages.ts";
+import type { ControllerParts } from "../node/controller-parts.ts";
 import type {
   KnownQuorum,
   NodeEffect,
   NodeEvent,
   NodeOptions,
   SendBeforeWrite,
-} from "../node-event.ts";
+} from "../node/node-event.ts";
+import {
+  COUNT,
+  ID,
+  isPeerMessage,
+  type MessageKind,
+  PeerMessages,
+} from "../quorum/peers/peer-messages.ts";
 import { BUSY_PAUSE_MS, Idleness, parkedStateOf } from "./idleness.ts";
 
 interface ParkRequest {

@@ -7,7 +7,7 @@ import type { Voter } from "../../raft/membership/voter-set.ts";
 import type { Replica } from "../../raft/replica.ts";
 import { isOfApache } from "../../state/features/metadata-version.ts";
 import type { Settings } from "../config/settings.ts";
-import type { LocalMetadata } from "../metadata/local-metadata.ts";
+import type { LocalMetadata } from "../engine/metadata/local-metadata.ts";
 
 /** What the ApiVersions response of a controller reveals. Kafka 3.9 has no pre-votes (KIP-996). */
 export type PeerSoftware = "quorate" | "apache" | "apache-without-pre-votes";

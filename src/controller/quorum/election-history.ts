@@ -3,7 +3,7 @@
 import { decodeControlRecord } from "../../protocol/control-record.ts";
 import { type Batch, readRecords } from "../../protocol/record-batch.ts";
 import type { RaftLog } from "../../raft/storage/raft-log.ts";
-import type { Election, Elections } from "../api/read-result.ts";
+import type { Election, Elections } from "../call-data/read-result.ts";
 
 const MAX_ELECTIONS = 10;
 

@@ -6,8 +6,8 @@
 import type { Uuid } from "../../base/uuid.ts";
 import { FIRST_BOOTSTRAP_ID } from "../../raft/membership/peer-endpoints.ts";
 import type { Voter } from "../../raft/membership/voter-set.ts";
-import type { ControllerEndpoint } from "../api/controller-facts.ts";
-import type { FormatDocument, InitialVoter } from "../api/format-document.ts";
+import type { ControllerEndpoint } from "../call-data/controller-facts.ts";
+import type { FormatDocument, InitialVoter } from "../call-data/format-document.ts";
 
 export function isHosted({ node, joining }: FormatDocument): boolean {
   return node === undefined || joining !== undefined;

@@ -7,7 +7,7 @@ import type { ApiName, ResponseInit } from "../../protocol/apis.ts";
 import { type Endpoint, endpointOn } from "../../raft/membership/voter-set.ts";
 import type { RoleStatus, VoterStatus } from "../../raft/replica-views.ts";
 import type { Settings } from "../config/settings.ts";
-import type { LocalMetadata } from "../metadata/local-metadata.ts";
+import type { LocalMetadata } from "../engine/metadata/local-metadata.ts";
 
 interface EndpointParts {
   readonly settings: Settings;

@@ -6,7 +6,7 @@
 import { ErrorCode } from "../../base/error-code.ts";
 import type { Steps } from "../../base/steps.ts";
 import type { Replica } from "../../raft/replica.ts";
-import type { ApiFailure } from "../api/api.ts";
+import type { ApiFailure } from "../call-data/api.ts";
 import type { Responder } from "./responder.ts";
 
 /** What a controller needs to refer a client to the leader. */

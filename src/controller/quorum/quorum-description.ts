@@ -10,10 +10,10 @@ import type {
   RoleStatus,
   VoterStatus,
 } from "../../raft/replica-views.ts";
-import type { ControllerEndpoint } from "../api/controller-facts.ts";
-import type { QuorumDescription, QuorumReplica } from "../api/read-result.ts";
+import type { ControllerEndpoint } from "../call-data/controller-facts.ts";
+import type { QuorumDescription, QuorumReplica } from "../call-data/read-result.ts";
 import type { Settings } from "../config/settings.ts";
-import type { LocalMetadata } from "../metadata/local-metadata.ts";
+import type { LocalMetadata } from "../engine/metadata/local-metadata.ts";
 import type { ElectionHistory } from "./election-history.ts";
 import { bootstrapEndpointsOf } from "./hosted-quorum.ts";
 

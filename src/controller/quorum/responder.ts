@@ -2,8 +2,8 @@
 
 import { assert } from "../../base/assert.ts";
 import type { SendOrder } from "../../raft/raft-outbox.ts";
-import type { ApiFailure, WrittenReply } from "../api/api.ts";
-import type { OffsetAndEpoch } from "../api/offset-and-epoch.ts";
+import type { ApiFailure, WrittenReply } from "../call-data/api.ts";
+import type { OffsetAndEpoch } from "../call-data/offset-and-epoch.ts";
 
 /** The state as of which a response is valid. */
 interface AsOf extends OffsetAndEpoch {

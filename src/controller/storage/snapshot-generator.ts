@@ -9,7 +9,7 @@ import type { CreationReason, Snapshot } from "../../raft/storage/snapshot-store
 import type { SnapshotWriter } from "../../raft/storage/snapshot-writer.ts";
 import { METADATA_FEATURE } from "../../state/features/metadata-version.ts";
 import { snapshotBatches } from "../../state/snapshots/snapshot-batches.ts";
-import { isInFuture } from "../health/clock-comparison.ts";
+import { isInFuture } from "../quorum/peers/clock-comparison.ts";
 import type { StorageParts } from "./storage-parts.ts";
 
 interface Job {

@@ -10,9 +10,9 @@ import type { SnapshotStore } from "../../raft/storage/snapshot-store.ts";
 import { Snapshots } from "../../raft/storage/snapshots.ts";
 import type { RowKey } from "../../state/table/rows/row-key.ts";
 import type { VersionedStore } from "../../state/table/versioned-store.ts";
-import type { FormatDocument } from "../api/format-document.ts";
+import type { FormatDocument } from "../call-data/format-document.ts";
 import type { ControllerConfig } from "../config/controller-config.ts";
-import type { EventLog } from "../reporting/event-log.ts";
+import type { EventLog } from "../engine/reporting/event-log.ts";
 import { exceedsRetention, LOG_BYTES_PER_STEP } from "./cleaner.ts";
 import type { StorageParts } from "./storage-parts.ts";
 

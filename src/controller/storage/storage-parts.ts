@@ -9,12 +9,12 @@ import type { StoredLog } from "../../raft/storage/raft-log.ts";
 import type { Snapshots } from "../../raft/storage/snapshots.ts";
 import type { CountedStore } from "../../state/table/counted-store.ts";
 import type { ControllerConfig } from "../config/controller-config.ts";
-import type { QuorumClock } from "../health/quorum-clock.ts";
-import type { IdleRuns } from "../metadata/idle-runs.ts";
-import type { LocalMetadata } from "../metadata/local-metadata.ts";
-import type { EventLog } from "../reporting/event-log.ts";
-import type { Scheduler } from "../scheduling/scheduler.ts";
-import type { Verification } from "../verification/verification.ts";
+import type { IdleRuns } from "../engine/metadata/idle-runs.ts";
+import type { LocalMetadata } from "../engine/metadata/local-metadata.ts";
+import type { EventLog } from "../engine/reporting/event-log.ts";
+import type { Scheduler } from "../engine/scheduling/scheduler.ts";
+import type { QuorumClock } from "../quorum/peers/quorum-clock.ts";
+import type { Verification } from "../repair/verification/verification.ts";
 import type { SpaceReserve } from "./space-reserve.ts";
 
 export interface StorageParts extends Measurable {

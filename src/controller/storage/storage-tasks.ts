@@ -4,7 +4,7 @@
  */
 
 import type { Snapshots } from "../../raft/storage/snapshots.ts";
-import type { StorageFacts } from "../api/snapshots.ts";
+import type { StorageFacts } from "../call-data/snapshots.ts";
 import { ChangeStorm } from "./change-storm.ts";
 import { Cleaner, logBytes } from "./cleaner.ts";
 import { SnapshotGenerator } from "./snapshot-generator.ts";

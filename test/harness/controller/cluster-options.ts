@@ -2,8 +2,11 @@
 
 import type { Prng } from "../../../src/base/prng.ts";
 import { randomUuid } from "../../../src/base/uuid.ts";
-import type { FirstAccessToken } from "../../../src/controller/api/access-tokens.ts";
-import type { FormatDocument, InitialVoter } from "../../../src/controller/api/format-document.ts";
+import type { FirstAccessToken } from "../../../src/controller/call-data/access-tokens.ts";
+import type {
+  FormatDocument,
+  InitialVoter,
+} from "../../../src/controller/call-data/format-document.ts";
 
 /** The port of a controller is this one plus its id. */
 export const BASE_PORT = 9092;

@@ -6,20 +6,24 @@
 import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import { type Damage, DamageError } from "../../../src/base/damage-error.ts";
 import { Prng } from "../../../src/base/prng.ts";
-import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
+import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
 import type {
   Credentials,
   VerifiedCredentials,
-} from "../../../src/controller/api/request-identity.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
+} from "../../../src/controller/call-data/request-identity.ts";
 import {
   createControllerNode,
   type NodeWithParts,
 } from "../../../src/controller/controller-node.ts";
-import type { ControllerParts } from "../../../src/controller/controller-parts.ts";
-import type { ConnectionSource } from "../../../src/controller/kafka/kafka-connection.ts";
-import type { NodeEffect, NodeEvent, NodeOptions } from "../../../src/controller/node-event.ts";
-import type { QuorumChange } from "../../../src/controller/reporting/event-log.ts";
+import type { QuorumChange } from "../../../src/controller/engine/reporting/event-log.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
+import type { ControllerParts } from "../../../src/controller/node/controller-parts.ts";
+import type {
+  NodeEffect,
+  NodeEvent,
+  NodeOptions,
+} from "../../../src/controller/node/node-event.ts";
+import type { ConnectionSource } from "../../../src/controller/requests/kafka/kafka-connection.ts";
 import {
   APIS,
   type ApiName,

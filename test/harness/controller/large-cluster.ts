@@ -8,14 +8,14 @@ import { Prng } from "../../../src/base/prng.ts";
 import { randomUuid, type Uuid } from "../../../src/base/uuid.ts";
 import { controllerTasks } from "../../../src/controller/active/controller-tasks.ts";
 import type { TaskName } from "../../../src/controller/active/periodic-tasks.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
 import {
   createControllerNode,
   type NodeWithParts,
 } from "../../../src/controller/controller-node.ts";
-import type { ControllerParts } from "../../../src/controller/controller-parts.ts";
-import type { MetadataRead } from "../../../src/controller/http/read-table.ts";
-import type { NodeEvent } from "../../../src/controller/node-event.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
+import type { ControllerParts } from "../../../src/controller/node/controller-parts.ts";
+import type { NodeEvent } from "../../../src/controller/node/node-event.ts";
+import type { MetadataRead } from "../../../src/controller/requests/gateway-calls/reads/read-table.ts";
 import type { IsolateMemory } from "../../../src/limits/memory-budget.ts";
 import {
   APIS,

@@ -1,6 +1,6 @@
 /** A Kafka connection to a controller of a `Cluster`. */
 
-import type { NodeEvent } from "../../../src/controller/node-event.ts";
+import type { NodeEvent } from "../../../src/controller/node/node-event.ts";
 import { ConnectionRank } from "../../../src/limits/connection-limit.ts";
 import {
   APIS,

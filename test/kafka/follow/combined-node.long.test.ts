@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { KafkaClient } from "../../../host/local/demo/kafka-client.ts";
 import { freePorts } from "../../../host/ports.ts";
-import { readOnlyMessage } from "../../../src/controller/api/follower.ts";
+import { readOnlyMessage } from "../../../src/controller/call-data/follower.ts";
 import type { NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { propertiesText } from "../../../src/state/java/java-properties.ts";
 import { ROUTES } from "../../../workers/gateway/route-table.ts";

@@ -12,7 +12,7 @@ import { readCopies } from "../../../host/restore/source.ts";
 import { Workspace } from "../../../host/restore/sources/workspace.ts";
 import { databaseOf, processFolder } from "../../../host/storage/databases/controller-databases.ts";
 import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
-import { type NodeStores, sqlStores } from "../../../src/controller/node-stores.ts";
+import { type NodeStores, sqlStores } from "../../../src/controller/storage/node-stores.ts";
 import { testFolder } from "../../support/command.ts";
 import { CLUSTER_ID, kafkaDirectory, VOTERS } from "../transfer/kafka-files.ts";
 

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";
 import { freePorts } from "../../../host/ports.ts";
 import { databaseOf, processFolder } from "../../../host/storage/databases/controller-databases.ts";
-import { FOLLOWER_ID } from "../../../src/controller/api/follower.ts";
+import { FOLLOWER_ID } from "../../../src/controller/call-data/follower.ts";
 import {
   type Controllers,
   type ControllersOptions,

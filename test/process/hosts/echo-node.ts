@@ -8,7 +8,7 @@ import type {
   NodeEffect,
   NodeEvent,
   NodeOptions,
-} from "../../../src/controller/node-event.ts";
+} from "../../../src/controller/node/node-event.ts";
 
 /** A gateway call the echo node understands. */
 export type EchoRequest =

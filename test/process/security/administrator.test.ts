@@ -11,7 +11,7 @@ import {
   HttpClient,
   hashOf,
   verdict,
-} from "../../unit/controller/http/http-client.ts";
+} from "../../unit/controller/gateway-calls/http-client.ts";
 import { BOOTSTRAP_TOKEN, LiveGateway, WITH_AUTHORIZER } from "../../unit/gateway/live-gateway.ts";
 import { acl } from "../../unit/state/acls/acls.ts";
 

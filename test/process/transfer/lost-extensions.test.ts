@@ -3,7 +3,7 @@
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { snapshotName } from "../../../src/controller/api/snapshots.ts";
+import { snapshotName } from "../../../src/controller/call-data/snapshots.ts";
 import { encodeRecord, type NewRecord } from "../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readBatches, readRecords } from "../../../src/protocol/record-batch.ts";
 import { encodeBackupHeader } from "../../../workers/gateway/backup/backup-header.ts";

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { connect } from "node:net";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { QuorateClient } from "../../../client/quorate-client.ts";
-import { parseToken } from "../../../src/controller/api/access-token-text.ts";
+import { parseToken } from "../../../src/controller/call-data/access-token-text.ts";
 import { decodeCallResponse, encodeControllerCall } from "../../../src/protocol/controller-call.ts";
 import { PREFIX_BYTES, withLengthPrefix } from "../../../src/protocol/frame-splitter.ts";
 import { decodeReply, encodeCall } from "../../../workers/machine/gateway-codec.ts";

@@ -5,9 +5,9 @@
 
 import type { Prng } from "../../../src/base/prng.ts";
 import { METADATA_TOPIC } from "../../../src/base/uuid.ts";
-import type { TokenChange } from "../../../src/controller/api/access-tokens.ts";
-import type { RequestIdentity } from "../../../src/controller/api/request-identity.ts";
-import type { ApiReply } from "../../../src/controller/call-table.ts";
+import type { TokenChange } from "../../../src/controller/call-data/access-tokens.ts";
+import type { RequestIdentity } from "../../../src/controller/call-data/request-identity.ts";
+import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 import { encodeRequest } from "../../../src/protocol/request-frame.ts";
 import type { World } from "../world/world.ts";
 import { KafkaLink } from "./kafka-link.ts";

@@ -4,8 +4,8 @@
  */
 
 import { METADATA_TOPIC, METADATA_TOPIC_ID } from "../../../src/base/uuid.ts";
-import { ApplyingLog, type LogView } from "../../../src/controller/metadata/applying-log.ts";
-import type { SourceSnapshot } from "../../../src/controller/restore/renumbering.ts";
+import { ApplyingLog, type LogView } from "../../../src/controller/engine/metadata/applying-log.ts";
+import type { SourceSnapshot } from "../../../src/controller/migration/restore/renumbering.ts";
 import type { RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
 import { readBatches } from "../../../src/protocol/record-batch.ts";
 import { Snapshots } from "../../../src/raft/storage/snapshots.ts";

@@ -4,7 +4,7 @@
  */
 
 import type { Prng } from "../../../src/base/prng.ts";
-import type { ApiRequest } from "../../../src/controller/call-table.ts";
+import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
 import type { BrokerMaintenance } from "../../../src/state/model/metadata-view.ts";
 import { pick } from "../pick.ts";
 import { runUntil } from "../world/recovery-phase.ts";

@@ -1,6 +1,6 @@
 /** Calls from a gateway to a controller. A failed call has an unknown outcome. */
 
-import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import type { ControllerInstance } from "../world/controller-instance.ts";
 import type { World } from "../world/world.ts";
 

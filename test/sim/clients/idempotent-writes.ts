@@ -5,8 +5,8 @@
 
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { Prng } from "../../../src/base/prng.ts";
-import type { Idempotency } from "../../../src/controller/api/idempotency.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
+import type { Idempotency } from "../../../src/controller/call-data/idempotency.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import type { World } from "../world/world.ts";
 import { codesOf } from "./response-error-codes.ts";
 

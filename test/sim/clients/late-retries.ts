@@ -4,8 +4,8 @@
  */
 
 import type { Prng } from "../../../src/base/prng.ts";
-import type { WriteApi } from "../../../src/controller/api/api.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
+import type { WriteApi } from "../../../src/controller/call-data/api.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import {
   AclOperation,
   PatternType,

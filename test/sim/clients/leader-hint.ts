@@ -1,7 +1,7 @@
 /** The controller that a client takes for the leader. */
 
 import type { Prng } from "../../../src/base/prng.ts";
-import type { ApiReply } from "../../../src/controller/call-table.ts";
+import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 
 export class LeaderHint {
   readonly #controllers: number;

@@ -2,7 +2,10 @@
 
 import type { Prng } from "../../../src/base/prng.ts";
 import { randomUuid } from "../../../src/base/uuid.ts";
-import type { RequestedChange, RequestedGoal } from "../../../src/controller/api/operations.ts";
+import type {
+  RequestedChange,
+  RequestedGoal,
+} from "../../../src/controller/call-data/operations.ts";
 import type { MetadataView } from "../../../src/state/model/metadata-view.ts";
 import { isInProgress } from "../../../src/state/model/operation-state.ts";
 import { describeOperation } from "../../../src/state/operations/operation-status.ts";

@@ -2,7 +2,7 @@
 
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import type { Prng } from "../../../src/base/prng.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import type { TopicInput, TopicOutput } from "../linear/topic-model.ts";
 import type { World } from "../world/world.ts";
 import { TOPIC_NAMES } from "./client.ts";

@@ -5,7 +5,7 @@
 
 import type { DamageError } from "../../../src/base/damage-error.ts";
 import { Prng } from "../../../src/base/prng.ts";
-import type { LogFields } from "../../../src/controller/reporting/event-lines.ts";
+import type { LogFields } from "../../../src/controller/engine/reporting/event-lines.ts";
 import type { DamageFault, Mishap } from "../fault.ts";
 import { pick } from "../pick.ts";
 import { voterSetsOf } from "../voters/voter-sets.ts";

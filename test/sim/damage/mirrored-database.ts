@@ -5,8 +5,8 @@
 
 import type { Sql } from "../../../src/base/sql.ts";
 import type { WorkBudget } from "../../../src/base/work-budget.ts";
-import type { FormatStore } from "../../../src/controller/format-store.ts";
-import type { Database, NodeStores } from "../../../src/controller/node-stores.ts";
+import type { FormatStore } from "../../../src/controller/storage/format-store.ts";
+import type { Database, NodeStores } from "../../../src/controller/storage/node-stores.ts";
 import type { ElectionStore } from "../../../src/raft/storage/election-store.ts";
 import type { Disk } from "../storage/disk.ts";
 import type { Surroundings } from "../storage/owned-snapshots.ts";

@@ -1,6 +1,6 @@
 /** Finds out whether a database is damaged, whatever its controller reports. */
 
-import type { NodeStores } from "../../../src/controller/node-stores.ts";
+import type { NodeStores } from "../../../src/controller/storage/node-stores.ts";
 import { KEYS_END } from "../../../src/state/table/rows/row-key.ts";
 import type { Disk } from "../storage/disk.ts";
 import type { ControllerHost } from "../world/controller-host.ts";

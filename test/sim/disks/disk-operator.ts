@@ -1,7 +1,7 @@
 /** Keeps a topic whose partitions live long enough to lose disks, moves its replicas, and elects leaders for offline partitions. */
 
 import type { Prng } from "../../../src/base/prng.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import type { PartitionAt } from "../../../src/state/model/metadata-view.ts";
 import { SERIAL_CONFIG } from "../invariant/clients/topics-as-requested.ts";
 import { pick } from "../pick.ts";

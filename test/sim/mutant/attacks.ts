@@ -19,7 +19,7 @@ export const ATTACK_MUTANTS: readonly Mutant[] = [
     description: "the previous secret of an access token can rotate it during the overlap",
     patches: [
       {
-        file: "src/controller/authorization/replaced-secrets.ts",
+        file: "src/controller/requests/authorization/replaced-secrets.ts",
         find: " && isSameHash(token.secretHash, change.secretHash)",
         replace: "",
       },

@@ -95,7 +95,7 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
     favour: manyRows("flip-bit", "raft_batch", 1, "checksum"),
     patches: [
       {
-        file: "src/controller/verification/scrub.ts",
+        file: "src/controller/repair/verification/scrub.ts",
         find: "this.#pass ??= newPass(false, nowMs);",
         replace: "",
       },
@@ -138,7 +138,7 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
     favour: only(() => [{ atMs: 3000, kind: "lose-database", target: 1 }]),
     patches: [
       {
-        file: "src/controller/health/recovery-rules.ts",
+        file: "src/controller/repair/recovery/recovery-rules.ts",
         find: "floor: leader.logEnd, leaderEpoch: leader.epoch, leaderId: leader.id }",
         replace: "floor: leader.logEnd }",
       },
@@ -193,7 +193,7 @@ export const DAMAGE_MUTANTS: readonly Mutant[] = [
     }),
     patches: [
       {
-        file: "src/controller/health/quorum-clock.ts",
+        file: "src/controller/quorum/peers/quorum-clock.ts",
         find: "if (this.#peers.length === 0) return true;",
         replace: "return true;",
       },

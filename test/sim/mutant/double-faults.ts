@@ -5,7 +5,7 @@ import type { Plan } from "../plan.ts";
 import { NO_RATES } from "../world/network.ts";
 import type { Mutant } from "./mutant.ts";
 
-const file = "src/controller/health/leaderless-repair.ts";
+const file = "src/controller/repair/recovery/leaderless-repair.ts";
 
 /** A static quorum of three without any other fault. */
 function after(survivor: DoubleFault["survivor"], ...mishaps: Mishap[]): (plan: Plan) => Plan {
@@ -49,7 +49,7 @@ export const DOUBLE_FAULT_MUTANTS: readonly Mutant[] = [
     favour: after("behind", "copy", "copy"),
     patches: [
       {
-        file: "src/controller/node-storage.ts",
+        file: "src/controller/node/node-storage.ts",
         find: "recovery.blockedReason !== null",
         replace: "false",
       },

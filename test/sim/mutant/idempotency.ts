@@ -2,7 +2,7 @@
 
 import type { Mutant } from "./mutant.ts";
 
-const IDEMPOTENT_CHANGES = "src/controller/http/idempotent-changes.ts";
+const IDEMPOTENT_CHANGES = "src/controller/requests/gateway-calls/changes/idempotent-changes.ts";
 
 export const IDEMPOTENCY_MUTANTS: readonly Mutant[] = [
   {

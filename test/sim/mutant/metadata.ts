@@ -9,7 +9,7 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     description: "a truncation of the log leaves the state as it is",
     patches: [
       {
-        file: "src/controller/metadata/applying-log.ts",
+        file: "src/controller/engine/metadata/applying-log.ts",
         find: "    this.#store.truncate(endOffset);\n",
         replace: "",
       },
@@ -31,7 +31,7 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     description: "the result of applying a batch depends on earlier truncations",
     patches: [
       {
-        file: "src/controller/metadata/applying-log.ts",
+        file: "src/controller/engine/metadata/applying-log.ts",
         find: "applyingSteps(this.#store, { lastOffset, records });",
         replace:
           "applyingSteps(this.#store, { lastOffset, records: this.#truncations % 2 === 1 && records.length > 4 ? records.slice(0, -1) : records });",
@@ -72,7 +72,7 @@ export const METADATA_MUTANTS: readonly Mutant[] = [
     description: "a description of a topic with more than two partitions omits the last one",
     patches: [
       {
-        file: "src/controller/reads/read-metadata.ts",
+        file: "src/controller/requests/queries/read-metadata.ts",
         find: "partitions.push(describePartition(",
         replace: "if (partitions.length < 2) partitions.push(describePartition(",
       },

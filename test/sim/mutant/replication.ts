@@ -8,7 +8,7 @@ export const REPLICATION_MUTANTS: readonly Mutant[] = [
     description: "a follower sends its next fetch before the records of the last one are on disk",
     patches: [
       {
-        file: "src/controller/open-node.ts",
+        file: "src/controller/node/open-node.ts",
         find: "this.#outbox.push(addressed(this.#peerCalls.begin(effect, parts), this));",
         replace:
           "this.#outbox.pushBeforeWrite(addressed(this.#peerCalls.begin(effect, parts), this));",

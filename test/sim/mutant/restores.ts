@@ -2,7 +2,7 @@
 
 import type { Mutant } from "./mutant.ts";
 
-const RENUMBERING = "src/controller/restore/renumbering.ts";
+const RENUMBERING = "src/controller/migration/restore/renumbering.ts";
 
 export const RESTORE_MUTANTS: readonly Mutant[] = [
   {

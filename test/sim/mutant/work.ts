@@ -18,7 +18,7 @@ export const WORK_MUTANTS: readonly Mutant[] = [
     description: "one event applies all records of the log, however many there are",
     patches: [
       {
-        file: "src/controller/metadata/applying-log.ts",
+        file: "src/controller/engine/metadata/applying-log.ts",
         find: "while (this.hasWork && !this.#budget.isSpent) this.#step();",
         replace: "while (this.hasWork) this.#step();",
       },

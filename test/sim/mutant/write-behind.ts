@@ -3,7 +3,7 @@
 import type { Mutant } from "./mutant.ts";
 
 const STORE = "src/state/table/write-behind-store.ts";
-const APPLYING = "src/controller/metadata/applying-log.ts";
+const APPLYING = "src/controller/engine/metadata/applying-log.ts";
 const TAIL = "src/raft/storage/log-tail.ts";
 
 export const WRITE_BEHIND_MUTANTS: readonly Mutant[] = [

@@ -1,7 +1,7 @@
 /** In a plan that parks, the clients and the brokers stop from time to time, while health checks and strangers continue. */
 
 import type { Prng } from "../../../src/base/prng.ts";
-import type { ApiRequest } from "../../../src/controller/call-table.ts";
+import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
 import { holdMsOf } from "../fencing/fencing-plan.ts";
 import { pick } from "../pick.ts";
 import type { Item } from "../world/scheduler.ts";

@@ -1,9 +1,9 @@
 /** Parks and wakes controllers as their hosts do. The counterpart of workers/controller/parking/parked-object.ts. */
 
-import type { ParkedState } from "../../../src/controller/api/parked.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
+import type { ParkedState } from "../../../src/controller/call-data/parked.ts";
 import type { NodeWithParts } from "../../../src/controller/controller-node.ts";
-import type { NodeEvent, NodeOptions } from "../../../src/controller/node-event.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
+import type { NodeEvent, NodeOptions } from "../../../src/controller/node/node-event.ts";
 import type { Disk } from "../storage/disk.ts";
 import type { ControllerHost } from "../world/controller-host.ts";
 import type { ControllerInstance } from "../world/controller-instance.ts";

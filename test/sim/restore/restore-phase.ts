@@ -7,8 +7,8 @@
 import { concatBytes } from "../../../src/base/concat-bytes.ts";
 import { Prng } from "../../../src/base/prng.ts";
 import { randomUuid } from "../../../src/base/uuid.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
-import type { SourceSnapshot } from "../../../src/controller/restore/renumbering.ts";
+import type { SourceSnapshot } from "../../../src/controller/migration/restore/renumbering.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import type { Broker } from "../clients/broker.ts";
 import { pick } from "../pick.ts";
 import { runUntil } from "../world/recovery-phase.ts";

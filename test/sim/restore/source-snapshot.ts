@@ -1,8 +1,8 @@
 /** The snapshots from which a simulated operator restores. */
 
 import { concatBytes } from "../../../src/base/concat-bytes.ts";
-import { ApplyingLog } from "../../../src/controller/metadata/applying-log.ts";
-import type { SourceSnapshot } from "../../../src/controller/restore/renumbering.ts";
+import { ApplyingLog } from "../../../src/controller/engine/metadata/applying-log.ts";
+import type { SourceSnapshot } from "../../../src/controller/migration/restore/renumbering.ts";
 import { type Batch, readBatches } from "../../../src/protocol/record-batch.ts";
 import { snapshotBatches } from "../../../src/state/snapshots/snapshot-batches.ts";
 import type { VersionedStore } from "../../../src/state/table/versioned-store.ts";

@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { beforeEach, describe, expect, test } from "vitest";
-import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
+import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
 import { type Batch, encodeBatch, readBatch } from "../../../src/protocol/record-batch.ts";
 import { type ElectionState, NO_ELECTION } from "../../../src/raft/storage/election-store.ts";
 import { Disk } from "./disk.ts";

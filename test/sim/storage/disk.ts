@@ -5,7 +5,7 @@
  * and the five stores are the record of what it has written.
  */
 
-import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
+import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
 import { type Batch, readBatches } from "../../../src/protocol/record-batch.ts";
 import type { ElectionState } from "../../../src/raft/storage/election-store.ts";
 import type { SnapshotId } from "../../../src/raft/storage/snapshot-store.ts";

@@ -1,8 +1,8 @@
 /** Only the newest instance of a controller may access the disk, and any access may fail. */
 
 import { beforeEach, describe, expect, test } from "vitest";
-import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
-import type { NodeStores } from "../../../src/controller/node-stores.ts";
+import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
+import type { NodeStores } from "../../../src/controller/storage/node-stores.ts";
 import { type Batch, encodeBatch, readBatch } from "../../../src/protocol/record-batch.ts";
 import { NO_ELECTION } from "../../../src/raft/storage/election-store.ts";
 import { Disk, DiskFailure, StaleInstance } from "./disk.ts";

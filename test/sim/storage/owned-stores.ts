@@ -4,8 +4,8 @@
  */
 
 import { WorkBudget, WorkCost } from "../../../src/base/work-budget.ts";
-import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
-import type { NodeStores } from "../../../src/controller/node-stores.ts";
+import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
+import type { NodeStores } from "../../../src/controller/storage/node-stores.ts";
 import type { Batch } from "../../../src/protocol/record-batch.ts";
 import type { ElectionState } from "../../../src/raft/storage/election-store.ts";
 import {

@@ -3,7 +3,7 @@
  * Both must read the same after any buffering, flush, loss and replay.
  */
 
-import { ApplyingLog } from "../../../src/controller/metadata/applying-log.ts";
+import { ApplyingLog } from "../../../src/controller/engine/metadata/applying-log.ts";
 import { readBatches } from "../../../src/protocol/record-batch.ts";
 import type { BulkStore } from "../../../src/state/table/cached-table.ts";
 import type { RowVersion } from "../../../src/state/table/row-buffer.ts";

@@ -4,12 +4,12 @@
  */
 
 import { registerHooks, stripTypeScriptTypes } from "node:module";
-import { ParkedReplies } from "../../../src/controller/api/parked.ts";
+import { ParkedReplies } from "../../../src/controller/call-data/parked.ts";
 import { QuorumNode } from "../../../src/controller/controller-node.ts";
-import { sqlDatabase } from "../../../src/controller/node-stores.ts";
+import * as renumbering from "../../../src/controller/migration/restore/renumbering.ts";
 import { ParkedController } from "../../../src/controller/parking/parked-controller.ts";
 import { ParkingNode } from "../../../src/controller/parking/parking-node.ts";
-import * as renumbering from "../../../src/controller/restore/renumbering.ts";
+import { sqlDatabase } from "../../../src/controller/storage/node-stores.ts";
 import { LogTail } from "../../../src/raft/storage/log-tail.ts";
 import { ListenerHistory } from "../../../src/state/brokers/listener-history.ts";
 import { WriteBehindStore } from "../../../src/state/table/write-behind-store.ts";
@@ -77,9 +77,9 @@ export async function loadBuild(name: string, patches: readonly Patch[]): Promis
   const { LogTail } = await load("src/raft/storage/log-tail.ts");
   const { ParkingNode } = await load("src/controller/parking/parking-node.ts");
   const { ParkedController } = await load("src/controller/parking/parked-controller.ts");
-  const { ParkedReplies } = await load("src/controller/api/parked.ts");
+  const { ParkedReplies } = await load("src/controller/call-data/parked.ts");
   const { ListenerHistory } = await load("src/state/brokers/listener-history.ts");
-  const renumbering = await load("src/controller/restore/renumbering.ts");
+  const renumbering = await load("src/controller/migration/restore/renumbering.ts");
   const unused = patches.filter((patch) => !fitting.has(patch));
   if (unused.length > 0) {
     throw new Error(`Build ${name} never loads ${unused.map(({ file }) => file).join(", ")}`);
@@ -87,7 +87,7 @@ export async function loadBuild(name: string, patches: readonly Patch[]): Promis
   return {
     name,
     QuorumNode: loaded.QuorumNode,
-    sqlDatabase: (await load("src/controller/node-stores.ts")).sqlDatabase,
+    sqlDatabase: (await load("src/controller/storage/node-stores.ts")).sqlDatabase,
     renumbering,
     ListenerHistory,
     writeBehindCode: { WriteBehindStore, LogTail },

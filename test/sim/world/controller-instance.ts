@@ -1,13 +1,17 @@
 /** One instance of a controller, from its start to its end, with its state in memory. */
 
 import type { WorkBudget } from "../../../src/base/work-budget.ts";
-import type { ParkedReplies } from "../../../src/controller/api/parked.ts";
+import type { ParkedReplies } from "../../../src/controller/call-data/parked.ts";
 import type { NodeWithParts } from "../../../src/controller/controller-node.ts";
-import type { NodeEffect, NodeEvent, NodeOptions } from "../../../src/controller/node-event.ts";
-import type { Database, sqlDatabase } from "../../../src/controller/node-stores.ts";
+import type * as renumbering from "../../../src/controller/migration/restore/renumbering.ts";
+import type {
+  NodeEffect,
+  NodeEvent,
+  NodeOptions,
+} from "../../../src/controller/node/node-event.ts";
 import type { ParkedController } from "../../../src/controller/parking/parked-controller.ts";
 import type { ParkingNode } from "../../../src/controller/parking/parking-node.ts";
-import type * as renumbering from "../../../src/controller/restore/renumbering.ts";
+import type { Database, sqlDatabase } from "../../../src/controller/storage/node-stores.ts";
 import type { ListenerHistory } from "../../../src/state/brokers/listener-history.ts";
 import type { WriteBehindCode } from "../storage/write-behind-options.ts";
 import type { WriteBehindState } from "../storage/write-behind-state.ts";

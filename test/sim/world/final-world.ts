@@ -1,8 +1,8 @@
 /** The state at the end of a run, read through the production views. */
 
 import { crc32c } from "../../../src/base/crc32c.ts";
-import { MAX_CLOCK_SKEW_MS } from "../../../src/controller/health/clock-comparison.ts";
-import { ApplyingLog } from "../../../src/controller/metadata/applying-log.ts";
+import { ApplyingLog } from "../../../src/controller/engine/metadata/applying-log.ts";
+import { MAX_CLOCK_SKEW_MS } from "../../../src/controller/quorum/peers/clock-comparison.ts";
 import { readBatches } from "../../../src/protocol/record-batch.ts";
 import { MetadataReader } from "../../../src/state/table/metadata-reader.ts";
 import type { VersionedStore } from "../../../src/state/table/versioned-store.ts";

@@ -1,6 +1,6 @@
 /** Calls between controllers, as the platform carries them: answered, failed or lost. */
 
-import type { NodeEffect } from "../../../src/controller/node-event.ts";
+import type { NodeEffect } from "../../../src/controller/node/node-event.ts";
 import { APIS } from "../../../src/protocol/apis.ts";
 import {
   decodeResponse,

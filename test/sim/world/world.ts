@@ -3,9 +3,9 @@
 import { errorName } from "../../../src/base/error-code.ts";
 import { Prng } from "../../../src/base/prng.ts";
 import { randomUuid } from "../../../src/base/uuid.ts";
-import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
-import type { ApiReply } from "../../../src/controller/call-table.ts";
-import type { NodeEffect } from "../../../src/controller/node-event.ts";
+import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
+import type { ApiReply } from "../../../src/controller/node/call-table.ts";
+import type { NodeEffect } from "../../../src/controller/node/node-event.ts";
 import { ConfigResource, type MetadataView } from "../../../src/state/model/metadata-view.ts";
 import { MetadataReader } from "../../../src/state/table/metadata-reader.ts";
 import { Administrator } from "../clients/administrator.ts";

@@ -16,7 +16,7 @@ import {
   isUndecided,
   readFormatDocument,
 } from "../../../host/storage/data/metadata-directory.ts";
-import { nodeConfig } from "../../../src/controller/properties/node-config.ts";
+import { nodeConfig } from "../../../src/controller/config/properties/node-config.ts";
 import type { ControllerIdentity } from "../../../src/protocol/controller-call.ts";
 import { testFolder } from "../../support/command.ts";
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import { readControllerFile } from "../../../host/controller/controller-file.ts";
 import { readSecurity } from "../../../host/controller/follow/command-config.ts";
-import { voterLogin } from "../../../src/controller/properties/sasl-config.ts";
+import { voterLogin } from "../../../src/controller/config/properties/sasl-config.ts";
 import { PLAIN_MODULE, SCRAM_MODULE } from "../../../src/protocol/sasl/jaas-config.ts";
 import { testFolder } from "../../support/command.ts";
 

@@ -8,7 +8,7 @@ import {
   type HealthFacts,
   judgeHealth,
 } from "../../../client/sentences/health.ts";
-import { FAULT_NAMES } from "../../../src/controller/api/faults.ts";
+import { FAULT_NAMES } from "../../../src/controller/call-data/faults.ts";
 
 const RULES = [
   ...readFileSync(new URL("../../../ops/alerts.yml", import.meta.url), "utf8").matchAll(

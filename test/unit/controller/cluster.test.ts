@@ -2,8 +2,8 @@
 
 import { beforeEach, expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";
-import type { LogRecordJson } from "../../../src/controller/api/log-record.ts";
-import type { ApiReply } from "../../../src/controller/call-table.ts";
+import type { LogRecordJson } from "../../../src/controller/call-data/log-record.ts";
+import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 import { decodeResponse } from "../../../src/protocol/request-frame.ts";
 import { Cluster } from "../../harness/controller/cluster.ts";
 import { creation, fetchFrom, heartbeat, joinBroker } from "./kafka/requests.ts";

@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import { checksumOf } from "../../../src/base/verified-table.ts";
-import { SqlFormatStore } from "../../../src/controller/format-store.ts";
+import { SqlFormatStore } from "../../../src/controller/storage/format-store.ts";
 
 const DOCUMENT = {
   clusterId: "AAAAAAAAAAAAAAAAAAAAAQ",

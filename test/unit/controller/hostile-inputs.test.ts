@@ -11,7 +11,7 @@ import { SIZE } from "../../../src/limits/limits.ts";
 import { APIS, type ApiName, type RequestInit } from "../../../src/protocol/apis.ts";
 import { decodeResponse } from "../../../src/protocol/request-frame.ts";
 import { acl, aclFilter } from "../state/acls/acls.ts";
-import { verdict } from "./http/http-client.ts";
+import { verdict } from "./gateway-calls/http-client.ts";
 import { heartbeat } from "./kafka/requests.ts";
 import {
   altering,

@@ -2,7 +2,10 @@
 
 import { expect, test } from "vitest";
 import { DEFAULT_UNITS } from "../../../src/base/work-budget.ts";
-import type { ReadResult, SurveyRead } from "../../../src/controller/http/read-table.ts";
+import type {
+  ReadResult,
+  SurveyRead,
+} from "../../../src/controller/requests/gateway-calls/reads/read-table.ts";
 import { LargeCluster } from "../../harness/controller/large-cluster.ts";
 import { ANONYMOUS } from "./mixed/stand-ins.ts";
 

@@ -18,7 +18,7 @@ import { decodeResponse, encodeRequest } from "../../../src/protocol/request-fra
 import type { Cluster } from "../../harness/controller/cluster.ts";
 import type { Stream } from "../../harness/controller/stream.ts";
 import { acl } from "../state/acls/acls.ts";
-import { guardedCluster, HttpClient } from "./http/http-client.ts";
+import { guardedCluster, HttpClient } from "./gateway-calls/http-client.ts";
 import { enveloped, heartbeat, joinBroker } from "./kafka/requests.ts";
 
 export const BROKER_ID = 101;

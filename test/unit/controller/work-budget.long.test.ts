@@ -6,11 +6,11 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { DEFAULT_UNITS, WorkCost } from "../../../src/base/work-budget.ts";
 import type { TaskName } from "../../../src/controller/active/periodic-tasks.ts";
-import { isBehind } from "../../../src/controller/api/watch.ts";
+import { isBehind } from "../../../src/controller/call-data/watch.ts";
 import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
-import type { MetadataRead } from "../../../src/controller/http/read-table.ts";
-import { SERVED_APIS } from "../../../src/controller/kafka/served-apis.ts";
-import { oldestReadableOffset } from "../../../src/controller/reads/view-at-offset.ts";
+import type { MetadataRead } from "../../../src/controller/requests/gateway-calls/reads/read-table.ts";
+import { SERVED_APIS } from "../../../src/controller/requests/kafka/served-apis.ts";
+import { oldestReadableOffset } from "../../../src/controller/requests/queries/view-at-offset.ts";
 import type { ApiName } from "../../../src/protocol/apis.ts";
 import { filterOf } from "../../../src/state/acls/acl-filter.ts";
 import { LargeCluster } from "../../harness/controller/large-cluster.ts";

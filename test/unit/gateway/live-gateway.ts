@@ -1,7 +1,7 @@
 /** The gateway with complete controllers in virtual time. */
 
-import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
 import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import { isBatchedRead, lacksOffset } from "../../../workers/bindings/batched-reads.ts";
 import { createApp } from "../../../workers/gateway/app.ts";
 import {

@@ -1,7 +1,7 @@
 /** The properties `controller.quorum.*`, in virtual time. */
 
 import { expect, test } from "vitest";
-import { quorumTiming } from "../../../src/controller/properties/quorum-timing.ts";
+import { quorumTiming } from "../../../src/controller/config/properties/quorum-timing.ts";
 import { DEFAULT_TIMING } from "../../../src/raft/timeouts/timing.ts";
 import { Cluster } from "./cluster.ts";
 

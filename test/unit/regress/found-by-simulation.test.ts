@@ -2,10 +2,10 @@
 
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../src/base/error-code.ts";
-import type { ApiReply } from "../../../src/controller/call-table.ts";
 import { STANDARD_AUTHORIZER } from "../../../src/controller/config/controller-config.ts";
 import { type NodeWithParts, QuorumNode } from "../../../src/controller/controller-node.ts";
-import type { NodeEvent } from "../../../src/controller/node-event.ts";
+import type { ApiReply } from "../../../src/controller/node/call-table.ts";
+import type { NodeEvent } from "../../../src/controller/node/node-event.ts";
 import { AclOperation } from "../../../src/protocol/acl-vocabulary.ts";
 import { readBatch } from "../../../src/protocol/record-batch.ts";
 import { Cluster } from "../../harness/controller/cluster.ts";

@@ -3,11 +3,11 @@
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../host/storage/databases/node-sql.ts";
 import type { Row, Sql, SqlValue } from "../../../src/base/sql.ts";
-import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
+import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
 import { createControllerNode } from "../../../src/controller/controller-node.ts";
-import type { ControllerNode } from "../../../src/controller/node-event.ts";
-import { sqlStores } from "../../../src/controller/node-stores.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
+import type { ControllerNode } from "../../../src/controller/node/node-event.ts";
+import { sqlStores } from "../../../src/controller/storage/node-stores.ts";
 import { readBatch } from "../../../src/protocol/record-batch.ts";
 import { SqlElectionStore } from "../../../src/raft/storage/election-store.ts";
 import { SqlLog } from "../../../src/raft/storage/sql-log.ts";

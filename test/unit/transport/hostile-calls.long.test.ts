@@ -1,7 +1,7 @@
 /** No value in a message of another controller causes an exception in the node, which would abort its object. */
 
 import { expect, test } from "vitest";
-import type { ApiRequest } from "../../../src/controller/call-table.ts";
+import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
 import { withSecret } from "../../../workers/gateway/auth/bearer.ts";
 import { decodeCall, encodeCall } from "../../../workers/machine/gateway-codec.ts";
 import type { Cluster } from "../../harness/controller/cluster.ts";

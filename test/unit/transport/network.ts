@@ -8,7 +8,7 @@ import { startDialer } from "../../../host/network/dialer/dialer.ts";
 import { startKafkaFront } from "../../../host/network/front/kafka-front.ts";
 import { readBytes, readHeader } from "../../../host/network/front/read-header.ts";
 import { ListenerTls } from "../../../host/network/tls/listener-tls.ts";
-import type { PeerCall } from "../../../src/controller/health/peer-messages.ts";
+import type { PeerCall } from "../../../src/controller/quorum/peers/peer-messages.ts";
 import { APIS } from "../../../src/protocol/apis.ts";
 import { withLengthPrefix } from "../../../src/protocol/frame-splitter.ts";
 import type { Dialer } from "../../../workers/bindings/host.ts";

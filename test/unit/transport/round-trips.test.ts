@@ -1,7 +1,7 @@
 /** The timeouts and fixed waits of Raft, with round trips of 80 ms between the controllers. */
 
 import { expect, test } from "vitest";
-import type { ApiRequest } from "../../../src/controller/call-table.ts";
+import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
 import { Cluster } from "../../harness/controller/cluster.ts";
 
 const ROUND_TRIP_MS = 80;

@@ -1,7 +1,7 @@
 /** What the isolate remembers about the failures of a controller's object. */
 
 import { expect, test } from "vitest";
-import { faultOfError } from "../../../src/controller/api/faults.ts";
+import { faultOfError } from "../../../src/controller/call-data/faults.ts";
 import {
   forgetHostFaults,
   HostFaults,

@@ -2,7 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import type { Env } from "../../../workers/bindings/env.ts";
 import { createFetchHandler } from "../../../workers/gateway/entry/serve.ts";
 

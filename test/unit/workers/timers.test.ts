@@ -1,7 +1,7 @@
 /** The timers of a controller and of the gateway, on a model of the hosted platform's clock. */
 
 import { expect, test } from "vitest";
-import type { PeerCall } from "../../../src/controller/health/peer-messages.ts";
+import type { PeerCall } from "../../../src/controller/quorum/peers/peer-messages.ts";
 import { realTimers, wait } from "../../../workers/bindings/timers.ts";
 import { Peers } from "../../../workers/controller/peers/peers.ts";
 import { Deadline } from "../../../workers/controller/platform/deadline.ts";

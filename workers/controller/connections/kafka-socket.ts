@@ -5,8 +5,8 @@
 import { bytesToHex, hexToBytes } from "@noble/hashes/utils.js";
 import { copyOf } from "../../../src/base/byte-slab.ts";
 import { concatBytes } from "../../../src/base/concat-bytes.ts";
-import type { VerifiedCredentials } from "../../../src/controller/api/request-identity.ts";
-import type { ConnectionSource } from "../../../src/controller/kafka/kafka-connection.ts";
+import type { VerifiedCredentials } from "../../../src/controller/call-data/request-identity.ts";
+import type { ConnectionSource } from "../../../src/controller/requests/kafka/kafka-connection.ts";
 import type { ListenerReport } from "../../../src/state/brokers/listener-history.ts";
 import { type ConnectionHeader, readStreamHeader } from "../../bindings/stream-header.ts";
 import { errorText } from "../log.ts";

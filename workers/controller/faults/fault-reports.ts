@@ -1,9 +1,9 @@
 // Completes the replies of a node with what it cannot observe itself: that it restarts in a loop,
 // and how far its timer has come. From the latter the gateway concludes `timers-stopped`.
 
-import type { FaultReport, TimerReport } from "../../../src/controller/api/faults.ts";
-import type { ApiRequest } from "../../../src/controller/call-table.ts";
-import type { GatewayCall, GatewayReply } from "../../../src/controller/node-event.ts";
+import type { FaultReport, TimerReport } from "../../../src/controller/call-data/faults.ts";
+import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
+import type { GatewayCall, GatewayReply } from "../../../src/controller/node/node-event.ts";
 import type { HostFaults } from "../../bindings/host-faults.ts";
 import type { Deadline } from "../platform/deadline.ts";
 

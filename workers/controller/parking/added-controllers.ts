@@ -1,8 +1,8 @@
 // The ids of all controllers that were ever added to the cluster. A sole voter cannot tell from its own storage whether that is
 // an older copy from before others were added, so the list is in an object of its own.
 
-import { UNFORMATTED_MEMBER } from "../../../src/controller/api/controller-facts.ts";
-import type { ApiReply } from "../../../src/controller/call-table.ts";
+import { UNFORMATTED_MEMBER } from "../../../src/controller/call-data/controller-facts.ts";
+import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 import type { RecordRpc } from "../../bindings/cluster-record.ts";
 import { controllerStub, namespaceOf, objectName } from "../../bindings/controller-stub.ts";
 import type { Env } from "../../bindings/env.ts";

@@ -1,11 +1,11 @@
 // The Durable Object of a controller while it is parked. It has one stored value, and no timer, alarm or socket.
 
-import type { ParkedState } from "../../../src/controller/api/parked.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
+import type { ParkedState } from "../../../src/controller/call-data/parked.ts";
 import { controllerConfig } from "../../../src/controller/config/controller-config.ts";
-import type { GatewayCall } from "../../../src/controller/node-event.ts";
-import { sqlStores } from "../../../src/controller/node-stores.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
+import type { GatewayCall } from "../../../src/controller/node/node-event.ts";
 import { ParkedController } from "../../../src/controller/parking/parked-controller.ts";
+import { sqlStores } from "../../../src/controller/storage/node-stores.ts";
 import { controllerProperties, type Env } from "../../bindings/env.ts";
 import { isCloudflare } from "../../bindings/host.ts";
 import type { WithView } from "../../bindings/voter-view.ts";

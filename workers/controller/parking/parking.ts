@@ -1,6 +1,6 @@
 // Performs the effects of a node that parks (docs/internals/parking.md).
 
-import type { ParkedState } from "../../../src/controller/api/parked.ts";
+import type { ParkedState } from "../../../src/controller/call-data/parked.ts";
 import { EXPECTED_RESTART } from "../../bindings/lifecycle.ts";
 import type { VoterView } from "../../bindings/voter-view.ts";
 import type { Connections } from "../connections/connections.ts";

@@ -1,7 +1,7 @@
 // Cloudflare limits the length of a chain of calls. A call inherits the depth of the newest request
 // of its object, so peers that reopen their links in turn count upwards until they reach the limit.
 
-import type { NodeEvent } from "../../../src/controller/node-event.ts";
+import type { NodeEvent } from "../../../src/controller/node/node-event.ts";
 import type { Deadline } from "../platform/deadline.ts";
 
 /** Cloudflare's error has no code. */

@@ -3,7 +3,7 @@
 
 import { assert } from "../../../src/base/assert.ts";
 import { allocateBytes } from "../../../src/base/byte-slab.ts";
-import type { PeerCall } from "../../../src/controller/health/peer-messages.ts";
+import type { PeerCall } from "../../../src/controller/quorum/peers/peer-messages.ts";
 import type { ControllerStub } from "../../bindings/controller-rpc.ts";
 import { controllerStub } from "../../bindings/controller-stub.ts";
 import type { Env } from "../../bindings/env.ts";

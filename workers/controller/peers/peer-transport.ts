@@ -1,10 +1,10 @@
 // How a controller reaches the others. The entry point chooses the implementation: a WebSocket link to another Durable Object
 // (`workers/controller/peers/peer-link.ts`), or Kafka connections to its advertised endpoint (`workers/machine/dial-peers.ts`).
 
-import type { RelayedCallEffect } from "../../../src/controller/api/relayed-call.ts";
-import type { PeerCall } from "../../../src/controller/health/peer-messages.ts";
-import type { KnownQuorum, NodeEvent } from "../../../src/controller/node-event.ts";
-import type { LogFields } from "../../../src/controller/reporting/event-lines.ts";
+import type { RelayedCallEffect } from "../../../src/controller/call-data/relayed-call.ts";
+import type { LogFields } from "../../../src/controller/engine/reporting/event-lines.ts";
+import type { KnownQuorum, NodeEvent } from "../../../src/controller/node/node-event.ts";
+import type { PeerCall } from "../../../src/controller/quorum/peers/peer-messages.ts";
 import type { ControllerRpc, RelayedCall } from "../../bindings/controller-rpc.ts";
 import type { Env } from "../../bindings/env.ts";
 

@@ -1,8 +1,8 @@
 // Requests to peer controllers. Each one results in exactly one event: a response, a failure reported by the platform (at
 // once when the peer's process is dead), or a timeout (when packets are dropped silently).
 
-import type { PeerCall } from "../../../src/controller/health/peer-messages.ts";
-import type { NodeEvent } from "../../../src/controller/node-event.ts";
+import type { NodeEvent } from "../../../src/controller/node/node-event.ts";
+import type { PeerCall } from "../../../src/controller/quorum/peers/peer-messages.ts";
 import { errorText } from "../log.ts";
 import type { PeerTransport } from "./peer-transport.ts";
 

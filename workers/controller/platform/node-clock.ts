@@ -1,5 +1,5 @@
 // The time of a controller node: the system clock, except that it never decreases (see `nowMs` in
-// `src/controller/node-event.ts`).
+// `src/controller/node/node-event.ts`).
 
 import { readClock } from "../../bindings/system-clock.ts";
 

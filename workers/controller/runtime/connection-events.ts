@@ -5,7 +5,7 @@ import {
   type ConnectionSource,
   initialClient,
   initialRank,
-} from "../../../src/controller/kafka/kafka-connection.ts";
+} from "../../../src/controller/requests/kafka/kafka-connection.ts";
 import { ConnectionRank } from "../../../src/limits/connection-limit.ts";
 import type { ListenerReport } from "../../../src/state/brokers/listener-history.ts";
 import type { Connection, Connections } from "../connections/connections.ts";

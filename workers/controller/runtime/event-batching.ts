@@ -3,7 +3,7 @@
 // as many requests have arrived as there were concurrent ones lately, but only for a few milliseconds. A single client never
 // waits.
 
-import type { NodeEvent } from "../../../src/controller/node-event.ts";
+import type { NodeEvent } from "../../../src/controller/node/node-event.ts";
 
 // More concurrent requests than this form two batches that alternate: one is written to disk while the followers
 // write the other.

@@ -2,8 +2,8 @@
 // is a Kafka connection without requests: it has the limits of one and ends with its token, but its end says nothing about a broker.
 // Each message becomes a call like that of the gateway, which the node authenticates and authorizes.
 
-import type { RequestIdentity } from "../../../src/controller/api/request-identity.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
+import type { RequestIdentity } from "../../../src/controller/call-data/request-identity.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import { UNCOUNTED_BYTES } from "../../../src/limits/buffer-limit.ts";
 import { PREFIX_BYTES } from "../../../src/protocol/frame-splitter.ts";
 import { type ConnectionHandler, serveWebSocket, sourceOf } from "../connections/kafka-socket.ts";

@@ -1,8 +1,16 @@
 // Turns the calls of the gateway and the requests of peer controllers into events. Each one waits
 // in `PendingCalls` for the effect with its reply.
 
-import { type ApiReply, type ApiRequest, maxWaitMsOf } from "../../../src/controller/call-table.ts";
-import type { GatewayCall, GatewayReply, NodeEvent } from "../../../src/controller/node-event.ts";
+import {
+  type ApiReply,
+  type ApiRequest,
+  maxWaitMsOf,
+} from "../../../src/controller/node/call-table.ts";
+import type {
+  GatewayCall,
+  GatewayReply,
+  NodeEvent,
+} from "../../../src/controller/node/node-event.ts";
 import { repliesOfCall } from "../../bindings/batched-reads.ts";
 import type { ControllerRpc } from "../../bindings/controller-rpc.ts";
 import type { FaultReports } from "../faults/fault-reports.ts";

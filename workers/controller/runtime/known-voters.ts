@@ -1,7 +1,7 @@
 // The voters as the host of a node knows them. The host adds them to replies, and shares them with
 // its isolate, so that gateways and peers find a controller that was added later.
 
-import type { ControllerNode } from "../../../src/controller/node-event.ts";
+import type { ControllerNode } from "../../../src/controller/node/node-event.ts";
 import type { Env } from "../../bindings/env.ts";
 import { learnVoters, type VoterView, viewOf } from "../../bindings/voter-view.ts";
 

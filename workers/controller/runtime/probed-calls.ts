@@ -1,8 +1,12 @@
 // Adds the measurements for `quorate doctor` to the replies of a controller. They change neither the log nor the state.
 
-import type { Measurements, ProbeReport, ProbeRequest } from "../../../src/controller/api/probe.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
-import type { GatewayCall, GatewayReply } from "../../../src/controller/node-event.ts";
+import type {
+  Measurements,
+  ProbeReport,
+  ProbeRequest,
+} from "../../../src/controller/call-data/probe.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
+import type { GatewayCall, GatewayReply } from "../../../src/controller/node/node-event.ts";
 import type { ControllerRpc, Relay } from "../../bindings/controller-rpc.ts";
 import { localController } from "../../bindings/controller-stub.ts";
 import { hostOf } from "../../bindings/host.ts";

@@ -2,8 +2,12 @@
 // performs the effects. The platform commits the storage writes of a turn as one transaction, and
 // its output gate holds the effects until these writes are on disk.
 
-import type { ParkedState } from "../../../src/controller/api/parked.ts";
-import type { ControllerNode, NodeEffect, NodeEvent } from "../../../src/controller/node-event.ts";
+import type { ParkedState } from "../../../src/controller/call-data/parked.ts";
+import type {
+  ControllerNode,
+  NodeEffect,
+  NodeEvent,
+} from "../../../src/controller/node/node-event.ts";
 import type { Connections } from "../connections/connections.ts";
 import type { ListenerChecker } from "../connections/listener-checker.ts";
 import type { Log } from "../log.ts";

@@ -1,7 +1,7 @@
 // Decides whether a controller sleeps until its next event, which Cloudflare does not bill. It then
 // has no timer, and relies on its bridges and its alarm to wake it (docs/internals/parking.md).
 
-import type { ControllerNode } from "../../../src/controller/node-event.ts";
+import type { ControllerNode } from "../../../src/controller/node/node-event.ts";
 import type { Connections } from "../connections/connections.ts";
 import type { PendingCalls } from "./pending-calls.ts";
 

@@ -1,6 +1,6 @@
 // Decides when a node gets the event `tick`: at its deadline, or after a sleep with the next event.
 
-import type { ControllerNode, NodeEvent } from "../../../src/controller/node-event.ts";
+import type { ControllerNode, NodeEvent } from "../../../src/controller/node/node-event.ts";
 import type { Deadline } from "../platform/deadline.ts";
 import type { Sleep } from "./sleep.ts";
 

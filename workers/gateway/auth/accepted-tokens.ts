@@ -4,7 +4,7 @@
  */
 
 import { BoundedCache } from "../../../src/base/bounded-cache.ts";
-import type { Credentials } from "../../../src/controller/api/request-identity.ts";
+import type { Credentials } from "../../../src/controller/call-data/request-identity.ts";
 
 export class AcceptedTokens {
   /** Whether a token is known to be that of a broker. Each of a thousand brokers can have its own. */

@@ -1,6 +1,6 @@
 /** The authentication settings of a deployment. */
 
-import { ACCESS_PROPERTIES } from "../../../src/controller/properties/definitions/client-properties.ts";
+import { ACCESS_PROPERTIES } from "../../../src/controller/config/properties/definitions/client-properties.ts";
 import { clusterField, clusterKeyOf, type Env } from "../../bindings/env.ts";
 import { hostOf } from "../../bindings/host.ts";
 import { NOT_LOCAL_CLIENT } from "../http/front-headers.ts";

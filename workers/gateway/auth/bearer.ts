@@ -1,7 +1,10 @@
 /** Parses the header `Authorization`, with the scheme Bearer or Basic. Only the controllers know whether a token is valid. */
 
-import { parseToken } from "../../../src/controller/api/access-token-text.ts";
-import type { Credentials, RequestIdentity } from "../../../src/controller/api/request-identity.ts";
+import { parseToken } from "../../../src/controller/call-data/access-token-text.ts";
+import type {
+  Credentials,
+  RequestIdentity,
+} from "../../../src/controller/call-data/request-identity.ts";
 import { type ErrorReason, HttpError, reasonHeader } from "../http/kafka-error.ts";
 
 /** The syntax of a bearer token (RFC 6750). */

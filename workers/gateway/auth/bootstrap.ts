@@ -5,8 +5,8 @@
  */
 
 import { timingSafeEqual } from "hono/utils/buffer";
-import type { AccessToken } from "../../../src/controller/api/access-token-text.ts";
-import type { FirstAccessToken } from "../../../src/controller/api/access-tokens.ts";
+import type { AccessToken } from "../../../src/controller/call-data/access-token-text.ts";
+import type { FirstAccessToken } from "../../../src/controller/call-data/access-tokens.ts";
 import type { HttpError } from "../http/kafka-error.ts";
 import { type Access, MIN_BOOTSTRAP_TOKEN_LENGTH } from "./access.ts";
 import { isBearerText, secretHash, unauthenticated } from "./bearer.ts";

@@ -1,7 +1,7 @@
 /** The claimed identity of a request: its credentials and address. The controllers verify it. */
 
-import type { RequestIdentity } from "../../../src/controller/api/request-identity.ts";
-import { clientHost } from "../../../src/controller/authorization/client-host.ts";
+import type { RequestIdentity } from "../../../src/controller/call-data/request-identity.ts";
+import { clientHost } from "../../../src/controller/requests/authorization/client-host.ts";
 import type { Access } from "./access.ts";
 import { credentialsOf, missingToken } from "./bearer.ts";
 

@@ -2,8 +2,8 @@
 
 import * as v from "valibot";
 import { present } from "../../../src/base/assert.ts";
-import { parkedReplyOf } from "../../../src/controller/api/parked.ts";
-import type { CopyFacts, CopyRange } from "../../../src/controller/api/restore.ts";
+import { parkedReplyOf } from "../../../src/controller/call-data/parked.ts";
+import type { CopyFacts, CopyRange } from "../../../src/controller/call-data/restore.ts";
 import { readBatches } from "../../../src/protocol/record-batch.ts";
 import { withDeadline } from "../../bindings/timers.ts";
 import { unavailable } from "../http/kafka-error.ts";

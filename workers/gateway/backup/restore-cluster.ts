@@ -3,11 +3,11 @@
  * same requests finish an interrupted restore, with the format document that some controllers already have.
  */
 
-import type { FirstAccessToken } from "../../../src/controller/api/access-tokens.ts";
-import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
-import type { ControllerStatus } from "../../../src/controller/api/controller-status.ts";
-import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
-import type { RestoreOrigin, SnapshotPart } from "../../../src/controller/api/restore.ts";
+import type { FirstAccessToken } from "../../../src/controller/call-data/access-tokens.ts";
+import type { ControllerEndpoint } from "../../../src/controller/call-data/controller-facts.ts";
+import type { ControllerStatus } from "../../../src/controller/call-data/controller-status.ts";
+import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
+import type { RestoreOrigin, SnapshotPart } from "../../../src/controller/call-data/restore.ts";
 import { badRequest, unavailable } from "../http/kafka-error.ts";
 import { askVoters } from "../quorum/controller-directory.ts";
 import {

@@ -1,6 +1,6 @@
 // Calls the controllers of this deployment: frequent reads in batches, everything else in calls of its own.
 
-import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import {
   isBatchedRead,
   isCoalescedLogRead,

@@ -7,7 +7,7 @@ import type {
   BrokerRegistrationState,
   ControllerFacts,
   RaftFacts,
-} from "../../../src/controller/api/controller-facts.ts";
+} from "../../../src/controller/call-data/controller-facts.ts";
 import { type ControllerFamily, counter, gauge, type Read } from "./controller-family.ts";
 import { OPERATION_FAMILIES } from "./operation-families.ts";
 import { STORAGE_FAMILIES } from "./storage-families.ts";

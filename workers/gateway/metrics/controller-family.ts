@@ -1,6 +1,6 @@
 /** Declares a metric that each controller reports. */
 
-import type { ControllerFacts } from "../../../src/controller/api/controller-facts.ts";
+import type { ControllerFacts } from "../../../src/controller/call-data/controller-facts.ts";
 import type { Sample } from "./text-format.ts";
 
 export interface ControllerFamily {

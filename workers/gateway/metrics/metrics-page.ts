@@ -1,12 +1,12 @@
 /** Formats the metrics of the controllers as one page. */
 
-import type { ControllerFacts } from "../../../src/controller/api/controller-facts.ts";
+import type { ControllerFacts } from "../../../src/controller/call-data/controller-facts.ts";
 import {
   FAULT_NAMES,
   type Fault,
   type FaultCounts,
   type FaultName,
-} from "../../../src/controller/api/faults.ts";
+} from "../../../src/controller/call-data/faults.ts";
 import { CONTROLLER_FAMILIES } from "./controller-families.ts";
 import type { ControllerFamily } from "./controller-family.ts";
 import { family, histogram, type Sample } from "./text-format.ts";

@@ -1,6 +1,6 @@
 /** The metrics of the operation that moves replicas. All are 0 while none is in progress. */
 
-import type { OperationFacts } from "../../../src/controller/api/controller-facts.ts";
+import type { OperationFacts } from "../../../src/controller/call-data/controller-facts.ts";
 import { type ControllerFamily, gauge, type Read } from "./controller-family.ts";
 
 function ofOperation(read: (operation: OperationFacts) => number | boolean): Read {

@@ -1,6 +1,6 @@
 /** The metrics of snapshots, cleaning and rebuilds. */
 
-import type { StorageFacts } from "../../../src/controller/api/snapshots.ts";
+import type { StorageFacts } from "../../../src/controller/call-data/snapshots.ts";
 import { type ControllerFamily, gauge } from "./controller-family.ts";
 
 const EMITTER = "kafka_server_snapshotemitter";

@@ -1,6 +1,6 @@
 /** Reads the credentials of a request. The controllers verify access tokens, and the gateway verifies the bootstrap token. */
 
-import { parseToken } from "../../../src/controller/api/access-token-text.ts";
+import { parseToken } from "../../../src/controller/call-data/access-token-text.ts";
 import { bearerText } from "../auth/bearer.ts";
 import {
   bootstrapTokenError,

@@ -1,6 +1,6 @@
 /** Refuses requests by their URL, their origin or their route, without a call to a controller. */
 
-import { readOnlyMessage } from "../../../src/controller/api/follower.ts";
+import { readOnlyMessage } from "../../../src/controller/call-data/follower.ts";
 import { SIZE } from "../../../src/limits/limits.ts";
 import { requireLocalClient } from "../auth/access.ts";
 import { HttpError } from "../http/kafka-error.ts";

@@ -1,7 +1,7 @@
 /** How the gateway calls controllers, independent of the host that runs them. */
 
-import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
+import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import type { LifecycleReply } from "../../bindings/lifecycle.ts";
 
 /** Creates and deletes the controllers of a hosted quorum. See `LifecycleRequest`. */

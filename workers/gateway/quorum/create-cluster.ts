@@ -4,15 +4,15 @@
  * makes an access token, which could have been lost with the first response.
  */
 
-import type { FirstAccessToken } from "../../../src/controller/api/access-tokens.ts";
+import type { FirstAccessToken } from "../../../src/controller/call-data/access-tokens.ts";
 import {
   type ControllerEndpoint,
   RECOVERING,
-} from "../../../src/controller/api/controller-facts.ts";
-import type { ControllerStatus } from "../../../src/controller/api/controller-status.ts";
-import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
-import { TAKEOVER_RECORDS } from "../../../src/controller/restore/takeover.ts";
+} from "../../../src/controller/call-data/controller-facts.ts";
+import type { ControllerStatus } from "../../../src/controller/call-data/controller-status.ts";
+import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
+import { TAKEOVER_RECORDS } from "../../../src/controller/migration/restore/takeover.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import { type Timers, withDeadline } from "../../bindings/timers.ts";
 import { badRequest, HttpError, kafkaError, unavailable } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";

@@ -7,8 +7,8 @@ import {
   type FaultName,
   type FaultReport,
   faultOfError,
-} from "../../../src/controller/api/faults.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
+} from "../../../src/controller/call-data/faults.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import { type Timers, withDeadline } from "../../bindings/timers.ts";
 import { askVoters, type ControllerDirectory } from "./controller-directory.ts";
 import { callCheckingTimers } from "./stopped-timers.ts";

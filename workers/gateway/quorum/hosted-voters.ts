@@ -1,9 +1,9 @@
 /** Creates the controller for a new voter of a hosted quorum, and deletes that of a former one. Each step can be repeated. */
 
 import type { Uuid } from "../../../src/base/uuid.ts";
-import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
-import type { FormatDocument } from "../../../src/controller/api/format-document.ts";
-import type { QuorumDescription } from "../../../src/controller/api/read-result.ts";
+import type { ControllerEndpoint } from "../../../src/controller/call-data/controller-facts.ts";
+import type { FormatDocument } from "../../../src/controller/call-data/format-document.ts";
+import type { QuorumDescription } from "../../../src/controller/call-data/read-result.ts";
 import { joiningDocument } from "../../../src/controller/quorum/hosted-quorum.ts";
 import { AclOperation, CLUSTER_NAME, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import type { LifecycleReply } from "../../bindings/lifecycle.ts";

@@ -8,8 +8,8 @@ import {
   GATEWAY_RETENTION_MS,
   type Idempotency,
   MAX_RETENTION_MS,
-} from "../../../src/controller/api/idempotency.ts";
-import type { ApiRequest } from "../../../src/controller/call-table.ts";
+} from "../../../src/controller/call-data/idempotency.ts";
+import type { ApiRequest } from "../../../src/controller/node/call-table.ts";
 import { passwordHash } from "../auth/password-hash.ts";
 import { badRequest } from "../http/kafka-error.ts";
 import { newUuid } from "../http/kafka-uuid.ts";

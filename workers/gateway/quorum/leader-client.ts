@@ -1,14 +1,14 @@
 /** Finds the active controller and calls it, with retries and a time limit. */
 
-import { GATEWAY_RETENTION_MS } from "../../../src/controller/api/idempotency.ts";
-import { ParkedReplies, WAKE } from "../../../src/controller/api/parked.ts";
+import { GATEWAY_RETENTION_MS } from "../../../src/controller/call-data/idempotency.ts";
+import { ParkedReplies, WAKE } from "../../../src/controller/call-data/parked.ts";
 import {
   type ApiReply,
   type ApiRequest,
   afterWaiting,
   isChange,
   maxWaitMsOf,
-} from "../../../src/controller/call-table.ts";
+} from "../../../src/controller/node/call-table.ts";
 import { RateLimit } from "../../../src/limits/rate-limit.ts";
 import { type Timers, wait } from "../../bindings/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";

@@ -3,9 +3,9 @@
  * others know long before the call times out.
  */
 
-import type { ControllerStatus } from "../../../src/controller/api/controller-status.ts";
-import { PARKED } from "../../../src/controller/api/parked.ts";
-import type { ApiReply } from "../../../src/controller/call-table.ts";
+import type { ControllerStatus } from "../../../src/controller/call-data/controller-status.ts";
+import { PARKED } from "../../../src/controller/call-data/parked.ts";
+import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 import { type Timers, withDeadline } from "../../bindings/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";
 

@@ -1,6 +1,6 @@
 /** A read at one controller, which need not be active. It tells a busy controller from one that is down. */
 
-import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import { WORK } from "../../../src/limits/limits.ts";
 import { type Timers, withDeadline } from "../../bindings/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";

@@ -6,10 +6,10 @@ import {
   type MemberState,
   RECOVERING,
   UNFORMATTED_MEMBER,
-} from "../../../src/controller/api/controller-facts.ts";
-import type { Fault } from "../../../src/controller/api/faults.ts";
-import { parkedReplyOf } from "../../../src/controller/api/parked.ts";
-import type { ApiReply } from "../../../src/controller/call-table.ts";
+} from "../../../src/controller/call-data/controller-facts.ts";
+import type { Fault } from "../../../src/controller/call-data/faults.ts";
+import { parkedReplyOf } from "../../../src/controller/call-data/parked.ts";
+import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 import { unavailable } from "../http/kafka-error.ts";
 import type { FaultObserver } from "./fault-observer.ts";
 import type { QuorumClient } from "./quorum-client.ts";

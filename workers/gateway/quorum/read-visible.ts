@@ -3,8 +3,8 @@
  * depend on the hidden items: clients can construct page tokens, and could find out what exists between two positions.
  */
 
-import type { Page } from "../../../src/controller/api/api.ts";
-import type { VisiblePage } from "../../../src/controller/api/read-result.ts";
+import type { Page } from "../../../src/controller/call-data/api.ts";
+import type { VisiblePage } from "../../../src/controller/call-data/read-result.ts";
 import type { RequestState } from "./request-state.ts";
 
 interface VisibleItems<P, T> {

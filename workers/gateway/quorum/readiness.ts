@@ -1,8 +1,8 @@
 /** Checks within a short time whether a majority is parked, or confirms an active controller whose changes and timers make progress. */
 
-import type { OffsetAndEpoch } from "../../../src/controller/api/offset-and-epoch.ts";
-import { ParkedReplies, WAKE } from "../../../src/controller/api/parked.ts";
-import type { ApiReply, ApiRequest } from "../../../src/controller/call-table.ts";
+import type { OffsetAndEpoch } from "../../../src/controller/call-data/offset-and-epoch.ts";
+import { ParkedReplies, WAKE } from "../../../src/controller/call-data/parked.ts";
+import type { ApiReply, ApiRequest } from "../../../src/controller/node/call-table.ts";
 import { RateLimit } from "../../../src/limits/rate-limit.ts";
 import { type Timers, wait } from "../../bindings/timers.ts";
 import type { ControllerDirectory } from "./controller-directory.ts";

@@ -1,6 +1,6 @@
 /** Maps failed calls to controllers to HTTP errors. */
 
-import type { ApiReply } from "../../../src/controller/call-table.ts";
+import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 import { unauthenticated } from "../auth/bearer.ts";
 import {
   badRequest,

@@ -1,11 +1,11 @@
 /** What the gateway learns about one HTTP request while it serves it. */
 
-import type { Consistency } from "../../../src/controller/api/api.ts";
-import type { Staleness } from "../../../src/controller/api/follower.ts";
-import type { Idempotency } from "../../../src/controller/api/idempotency.ts";
-import type { OffsetAndEpoch } from "../../../src/controller/api/offset-and-epoch.ts";
-import type { RequestIdentity } from "../../../src/controller/api/request-identity.ts";
-import type { ApiReply } from "../../../src/controller/call-table.ts";
+import type { Consistency } from "../../../src/controller/call-data/api.ts";
+import type { Staleness } from "../../../src/controller/call-data/follower.ts";
+import type { Idempotency } from "../../../src/controller/call-data/idempotency.ts";
+import type { OffsetAndEpoch } from "../../../src/controller/call-data/offset-and-epoch.ts";
+import type { RequestIdentity } from "../../../src/controller/call-data/request-identity.ts";
+import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
 
 /** The checks of a request set what its calls need; the calls set what its response headers and its log line need. */

@@ -3,8 +3,8 @@
  * no timer with which it could notice that, so the gateway compares the time of its timers with its own clock.
  */
 
-import type { TimerReport } from "../../../src/controller/api/faults.ts";
-import type { ApiReply } from "../../../src/controller/call-table.ts";
+import type { TimerReport } from "../../../src/controller/call-data/faults.ts";
+import type { ApiReply } from "../../../src/controller/node/call-table.ts";
 import { type Timers, wait } from "../../bindings/timers.ts";
 
 /** Timers that are closer to the gateway's clock have run lately, so a healthy controller costs no second call. */

@@ -8,7 +8,7 @@ import { controllerConfig } from "../../../src/controller/config/controller-conf
 import {
   ignoredProperties,
   OF_CLOUDFLARE,
-} from "../../../src/controller/properties/ignored-properties.ts";
+} from "../../../src/controller/config/properties/ignored-properties.ts";
 import { clusterEnv } from "../../bindings/cluster-env.ts";
 import type {
   ClusterRecord,

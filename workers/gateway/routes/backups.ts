@@ -1,9 +1,12 @@
 /** Routes that download a backup or the log of one controller, and that create the cluster from a snapshot. */
 
 import * as v from "valibot";
-import { tokenText } from "../../../src/controller/api/access-token-text.ts";
+import { tokenText } from "../../../src/controller/call-data/access-token-text.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/config/administrator.ts";
-import { MAX_SOURCE_EPOCH, takeoverEpoch } from "../../../src/controller/restore/takeover.ts";
+import {
+  MAX_SOURCE_EPOCH,
+  takeoverEpoch,
+} from "../../../src/controller/migration/restore/takeover.ts";
 import { firstAccessToken, firstTokenSecret } from "../auth/bootstrap.ts";
 import { MAX_END_OFFSET } from "../backup/backup-header.ts";
 import { openCopy } from "../backup/controller-copy.ts";

@@ -3,7 +3,7 @@
 import * as v from "valibot";
 import { ErrorCode } from "../../../src/base/error-code.ts";
 import { type Uuid, uuidFromBytes } from "../../../src/base/uuid.ts";
-import { SECURITY_PROTOCOLS } from "../../../src/controller/properties/listeners.ts";
+import { SECURITY_PROTOCOLS } from "../../../src/controller/config/properties/listeners.ts";
 import type { RequestInit } from "../../../src/protocol/apis.ts";
 import { ANY_FEATURE, SUPPORTED_FEATURES } from "../../../src/state/features/features.ts";
 import { badRequest, kafkaError, lostHistory, requireNoError } from "../http/kafka-error.ts";

@@ -1,8 +1,8 @@
 /** Routes that create and describe the cluster, and the cluster id for the confluent CLI. */
 
 import * as v from "valibot";
-import { tokenText } from "../../../src/controller/api/access-token-text.ts";
-import type { ControllerEndpoint } from "../../../src/controller/api/controller-facts.ts";
+import { tokenText } from "../../../src/controller/call-data/access-token-text.ts";
+import type { ControllerEndpoint } from "../../../src/controller/call-data/controller-facts.ts";
 import { DEFAULT_ADMIN_PRINCIPAL } from "../../../src/controller/config/administrator.ts";
 import { AclOperation, CLUSTER_NAME, ResourceType } from "../../../src/protocol/acl-vocabulary.ts";
 import { bootstrapTokenError, firstAccessToken, firstTokenSecret } from "../auth/bootstrap.ts";

@@ -1,7 +1,7 @@
 /** Reading and altering configs, shared by the routes of all config resources. */
 
 import * as v from "valibot";
-import type { ConfigResourceRef } from "../../../src/controller/api/api.ts";
+import type { ConfigResourceRef } from "../../../src/controller/call-data/api.ts";
 import { whyIgnored } from "../../../src/state/configs/broker-config.ts";
 import { rejectionRisk } from "../../../src/state/configs/broker-validation.ts";
 import { ConfigOperation } from "../../../src/state/configs/config-resources.ts";

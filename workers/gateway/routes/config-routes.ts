@@ -1,7 +1,7 @@
 /** Creates the five config routes of a resource type: list, get, set, reset and alter. */
 
 import type * as v from "valibot";
-import type { ConfigResourceRef } from "../../../src/controller/api/api.ts";
+import type { ConfigResourceRef } from "../../../src/controller/call-data/api.ts";
 import type { DescribedConfig } from "../../../src/state/configs/described-config.ts";
 import { consistencyQuery } from "../routing/parameters.ts";
 import type { Links, Step } from "../routing/presentation.ts";

@@ -1,7 +1,7 @@
 /** Routes that list, describe and update feature levels. */
 
 import * as v from "valibot";
-import type { ReadResult } from "../../../src/controller/http/read-table.ts";
+import type { ReadResult } from "../../../src/controller/requests/gateway-calls/reads/read-table.ts";
 import { notFound, requireNoError } from "../http/kafka-error.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { areDistinct, boolean, fields, integer, listOf, oneOf, text } from "../routing/input.ts";

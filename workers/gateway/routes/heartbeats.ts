@@ -2,7 +2,7 @@
 
 import * as v from "valibot";
 import { ErrorCode } from "../../../src/base/error-code.ts";
-import type { WrittenReply } from "../../../src/controller/api/api.ts";
+import type { WrittenReply } from "../../../src/controller/call-data/api.ts";
 import type { RequestInit, ResponseOf } from "../../../src/protocol/apis.ts";
 import type { HeartbeatWait } from "../../../src/state/brokers/heartbeat-wait.ts";
 import type { AnswerHeartbeat } from "../../controller/runtime/heartbeat-socket.ts";

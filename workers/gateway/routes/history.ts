@@ -5,9 +5,9 @@ import type {
   HistoryEntry,
   ImageItem,
   MetadataChange,
-} from "../../../src/controller/api/read-result.ts";
-import type { HistoryResource } from "../../../src/controller/history/read-history.ts";
-import { itemJson } from "../../../src/controller/reads/item-json.ts";
+} from "../../../src/controller/call-data/read-result.ts";
+import type { HistoryResource } from "../../../src/controller/requests/queries/history/read-history.ts";
+import { itemJson } from "../../../src/controller/requests/queries/item-json.ts";
 import { badRequest } from "../http/kafka-error.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";
 import { booleanText, integerText, oneOf, text } from "../routing/input.ts";

@@ -4,9 +4,9 @@
  */
 
 import * as v from "valibot";
-import type { LogFilter } from "../../../src/controller/api/api.ts";
-import { positionOfId } from "../../../src/controller/api/event-id.ts";
-import { LOG_RECORD_SCHEMAS } from "../../../src/controller/reads/record-json.ts";
+import type { LogFilter } from "../../../src/controller/call-data/api.ts";
+import { positionOfId } from "../../../src/controller/call-data/event-id.ts";
+import { LOG_RECORD_SCHEMAS } from "../../../src/controller/requests/queries/record-json.ts";
 import { badRequest, type HttpError } from "../http/kafka-error.ts";
 import type { NextPart } from "../http/transfers.ts";
 import { responseBody, responseStream } from "../routing/bodies.ts";

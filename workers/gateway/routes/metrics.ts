@@ -4,7 +4,7 @@
  */
 
 import * as v from "valibot";
-import { parkedReplyOf } from "../../../src/controller/api/parked.ts";
+import { parkedReplyOf } from "../../../src/controller/call-data/parked.ts";
 import { certificateFamily } from "../metrics/certificate-family.ts";
 import { metricsPage, type Scraped } from "../metrics/metrics-page.ts";
 import { TEXT_FORMAT } from "../metrics/text-format.ts";

@@ -1,7 +1,7 @@
 /** Routes that start, describe and control the operation that moves replicas. A cluster runs one at a time. */
 
 import * as v from "valibot";
-import type { RequestedChange } from "../../../src/controller/api/operations.ts";
+import type { RequestedChange } from "../../../src/controller/call-data/operations.ts";
 import { MAX_ACTIVE_MOVES } from "../../../src/state/operations/move-steps.ts";
 import { APACHE_ADVICE } from "../../../src/state/operations/operation.ts";
 import { RISKS } from "../../../src/state/planning/plan.ts";

@@ -1,6 +1,6 @@
 /** Routes that list and describe partitions and their replicas. */
 
-import type { DescribedPartition } from "../../../src/controller/api/read-result.ts";
+import type { DescribedPartition } from "../../../src/controller/call-data/read-result.ts";
 import { partitionRangeText } from "../../../src/state/model/topic-name.ts";
 import { explainedError, kafkaError, notFound } from "../http/kafka-error.ts";
 import {

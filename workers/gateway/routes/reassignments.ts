@@ -2,8 +2,8 @@
 
 import * as v from "valibot";
 import { ErrorCode, errorName } from "../../../src/base/error-code.ts";
-import type { Page } from "../../../src/controller/api/api.ts";
-import type { FoundPartitions } from "../../../src/controller/api/read-result.ts";
+import type { Page } from "../../../src/controller/call-data/api.ts";
+import type { FoundPartitions } from "../../../src/controller/call-data/read-result.ts";
 import type { PartitionState } from "../../../src/state/model/metadata-view.ts";
 import { errorFacts, kafkaError, notFound, requireNoError } from "../http/kafka-error.ts";
 import { readVisible } from "../quorum/read-visible.ts";

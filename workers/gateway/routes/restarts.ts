@@ -1,8 +1,8 @@
 /** Routes for restarts of brokers: the check whether they may stop, and their maintenance. */
 
 import * as v from "valibot";
-import { MAX_READY_STALENESS_MS } from "../../../src/controller/api/follower.ts";
-import { MAX_NAMED_RISKS, type NamedRisk } from "../../../src/controller/api/read-result.ts";
+import { MAX_READY_STALENESS_MS } from "../../../src/controller/call-data/follower.ts";
+import { MAX_NAMED_RISKS, type NamedRisk } from "../../../src/controller/call-data/read-result.ts";
 import {
   MAX_HOLDER_LENGTH,
   RESTART_ADVICE,

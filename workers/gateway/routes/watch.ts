@@ -5,7 +5,7 @@ import {
   isBehind,
   MAX_WATCH_WAIT_MS,
   MAX_WATCHED_TOPICS,
-} from "../../../src/controller/api/watch.ts";
+} from "../../../src/controller/call-data/watch.ts";
 import { badRequest } from "../http/kafka-error.ts";
 import { admitted, responseBody } from "../routing/bodies.ts";
 import { CLUSTER } from "../routing/cluster-path.ts";

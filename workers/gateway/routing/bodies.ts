@@ -1,6 +1,6 @@
 /** The bodies of requests and responses, within the gateway's shares of memory. */
 
-import { onCluster } from "../../../src/controller/authorization/authorization.ts";
+import { onCluster } from "../../../src/controller/requests/authorization/authorization.ts";
 import { WORK } from "../../../src/limits/limits.ts";
 import { AclOperation } from "../../../src/protocol/acl-vocabulary.ts";
 import { wait } from "../../bindings/timers.ts";

@@ -5,7 +5,7 @@ import {
   MAX_SCOPE_TOPICS,
   type PlanGoal,
   type RequestedGoal,
-} from "../../../src/controller/api/operations.ts";
+} from "../../../src/controller/call-data/operations.ts";
 import { badRequest } from "../http/kafka-error.ts";
 import { areDistinct, int32, listOf, text } from "./input.ts";
 

@@ -5,7 +5,7 @@ import type {
   LogRecordJson,
   RetainedOffsets,
   VoterSetChange,
-} from "../../../src/controller/api/log-record.ts";
+} from "../../../src/controller/call-data/log-record.ts";
 import type { BatchCause } from "../../../src/protocol/batch-cause.ts";
 
 export function recordJson(record: LogRecordJson) {

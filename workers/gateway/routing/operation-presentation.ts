@@ -7,7 +7,7 @@ import {
   type PlanSummary,
   type VisibleOperation,
   type VisiblePartition,
-} from "../../../src/controller/api/operations.ts";
+} from "../../../src/controller/call-data/operations.ts";
 import type { Links } from "./presentation.ts";
 
 export function operationJson(links: Links, operation: VisibleOperation) {

@@ -2,7 +2,7 @@
 
 import * as v from "valibot";
 import { decodeBase64Url } from "../../../src/base/base64.ts";
-import type { Consistency, Page } from "../../../src/controller/api/api.ts";
+import type { Consistency, Page } from "../../../src/controller/call-data/api.ts";
 import { AclOperation } from "../../../src/protocol/acl-vocabulary.ts";
 import { badRequest, kafkaError } from "../http/kafka-error.ts";
 import { booleanText, integerText, text } from "./input.ts";

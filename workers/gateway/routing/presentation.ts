@@ -1,7 +1,7 @@
 /** Converts metadata to the JSON of Confluent's REST API v3 and of Quorate's additions to it. */
 
-import type { DescribedPartition } from "../../../src/controller/api/read-result.ts";
-import { bareBroker, bareController } from "../../../src/controller/reads/item-json.ts";
+import type { DescribedPartition } from "../../../src/controller/call-data/read-result.ts";
+import { bareBroker, bareController } from "../../../src/controller/requests/queries/item-json.ts";
 import type {
   BrokerState,
   ControllerState,

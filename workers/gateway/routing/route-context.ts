@@ -3,8 +3,8 @@
 import { encodeBase64Url } from "../../../src/base/base64.ts";
 import { BoundedCache } from "../../../src/base/bounded-cache.ts";
 import type { Uuid } from "../../../src/base/uuid.ts";
-import type { Precondition, TaggedResource } from "../../../src/controller/api/api.ts";
-import type { ResultJson } from "../../../src/controller/api/result-json.ts";
+import type { Precondition, TaggedResource } from "../../../src/controller/call-data/api.ts";
+import type { ResultJson } from "../../../src/controller/call-data/result-json.ts";
 import { MEMORY } from "../../../src/limits/limits.ts";
 import { newUuid } from "../http/kafka-uuid.ts";
 import { uuidOf } from "../quorum/idempotency.ts";

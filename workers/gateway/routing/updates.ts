@@ -2,8 +2,8 @@
 
 import * as v from "valibot";
 import { concatBytes } from "../../../src/base/concat-bytes.ts";
-import { isBehind, type WatchPart } from "../../../src/controller/api/watch.ts";
-import { parsePosition } from "../../../src/controller/watch/watch-position.ts";
+import { isBehind, type WatchPart } from "../../../src/controller/call-data/watch.ts";
+import { parsePosition } from "../../../src/controller/requests/queries/watch/watch-position.ts";
 import { SIZE } from "../../../src/limits/limits.ts";
 import { text } from "./input.ts";
 

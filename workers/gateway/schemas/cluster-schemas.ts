@@ -1,7 +1,7 @@
 /** Response schemas of the cluster, its brokers and its controllers. */
 
 import * as v from "valibot";
-import { FAULT_NAMES } from "../../../src/controller/api/faults.ts";
+import { FAULT_NAMES } from "../../../src/controller/call-data/faults.ts";
 import { MAINTENANCE_STATES } from "../../../src/state/model/metadata-view.ts";
 import {
   authorizedOperations,

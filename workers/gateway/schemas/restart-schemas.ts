@@ -1,7 +1,7 @@
 /** Response schemas of the stop check and of the replica counts. */
 
 import * as v from "valibot";
-import { MAX_NAMED_RISKS } from "../../../src/controller/api/read-result.ts";
+import { MAX_NAMED_RISKS } from "../../../src/controller/call-data/read-result.ts";
 import { MAX_STOP_REASONS } from "../../../src/state/brokers/stop-check.ts";
 import { count, ids, int, item } from "./common-schemas.ts";
 

@@ -1,7 +1,7 @@
 /** The response schema of a verification of the voters. */
 
 import * as v from "valibot";
-import { FINAL_STATES, PENDING_STATES } from "../../../src/controller/api/verification.ts";
+import { FINAL_STATES, PENDING_STATES } from "../../../src/controller/call-data/verification.ts";
 import { count, int, item } from "./common-schemas.ts";
 
 const Voter = v.strictObject({

@@ -1,7 +1,7 @@
 /** Streams the metadata image at one offset as lines of JSON, read part by part. */
 
 import { concatBytes } from "../../../src/base/concat-bytes.ts";
-import { IMAGE_PART_BYTES } from "../../../src/controller/watch/read-image-lines.ts";
+import { IMAGE_PART_BYTES } from "../../../src/controller/requests/queries/watch/read-image-lines.ts";
 import type { NextPart } from "../http/transfers.ts";
 import { admitted, withRetries } from "../routing/bodies.ts";
 import type { GatewayContext } from "../routing/gateway-context.ts";

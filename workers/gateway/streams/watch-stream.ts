@@ -1,6 +1,10 @@
 /** Streams a watch as Server-Sent Events. Nothing is buffered: the next part is read when the client has received the last one. */
 
-import { EVENT_SEPARATOR, isBehind, type WatchPart } from "../../../src/controller/api/watch.ts";
+import {
+  EVENT_SEPARATOR,
+  isBehind,
+  type WatchPart,
+} from "../../../src/controller/call-data/watch.ts";
 import type { Timers } from "../../bindings/timers.ts";
 import type { NextPart } from "../http/transfers.ts";
 import { eventStream, HEARTBEAT_MS } from "./event-stream.ts";

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import { missingBootstrapRecords } from "../../../../src/controller/active/activation.ts";
-import type { FormatDocument } from "../../../../src/controller/api/format-document.ts";
+import type { FormatDocument } from "../../../../src/controller/call-data/format-document.ts";
 import { controllerConfig } from "../../../../src/controller/config/controller-config.ts";
 import { ELR_FEATURE } from "../../../../src/state/features/features.ts";
 import { StateUnderTest } from "../../state/records.ts";

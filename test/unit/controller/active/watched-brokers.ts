@@ -1,6 +1,6 @@
 /** A cluster whose brokers send their heartbeats and their fetches on separate connections, as stock brokers do. */
 
-import type { ConnectionSource } from "../../../../src/controller/kafka/kafka-connection.ts";
+import type { ConnectionSource } from "../../../../src/controller/requests/kafka/kafka-connection.ts";
 import type { ListenerCheck } from "../../../../src/state/brokers/listener-checks.ts";
 import {
   type ConnectOutcome,

@@ -4,11 +4,17 @@ import { beforeEach, describe, expect, it } from "vitest";
 import type {
   AccessTokenFacts,
   TokenChange,
-} from "../../../../src/controller/api/access-tokens.ts";
-import type { ApiReply } from "../../../../src/controller/call-table.ts";
+} from "../../../../src/controller/call-data/access-tokens.ts";
+import type { ApiReply } from "../../../../src/controller/node/call-table.ts";
 import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { Cluster } from "../../../harness/controller/cluster.ts";
-import { ADMIN, guardedCluster, HttpClient, hashOf, verdict } from "../http/http-client.ts";
+import {
+  ADMIN,
+  guardedCluster,
+  HttpClient,
+  hashOf,
+  verdict,
+} from "../gateway-calls/http-client.ts";
 import { onCluster } from "./permission-row.ts";
 
 const CLUSTER = { what: "cluster" } as const;

@@ -2,13 +2,13 @@
 
 import { beforeEach, describe, expect, it } from "vitest";
 import type { Uuid } from "../../../../src/base/uuid.ts";
-import type { WriteApi } from "../../../../src/controller/api/api.ts";
-import type { MetadataRead } from "../../../../src/controller/http/read-table.ts";
+import type { WriteApi } from "../../../../src/controller/call-data/api.ts";
+import type { MetadataRead } from "../../../../src/controller/requests/gateway-calls/reads/read-table.ts";
 import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { ApiName } from "../../../../src/protocol/apis.ts";
 import type { Cluster } from "../../../harness/controller/cluster.ts";
 import { acl, type Creation } from "../../state/acls/acls.ts";
-import { clusterWithTopic, type HttpClient, verdict } from "../http/http-client.ts";
+import { clusterWithTopic, type HttpClient, verdict } from "../gateway-calls/http-client.ts";
 import { onCluster, TOPIC } from "./permission-row.ts";
 import { ROWS } from "./required-permissions.ts";
 

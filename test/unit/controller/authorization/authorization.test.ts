@@ -3,7 +3,7 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import type { Uuid } from "../../../../src/base/uuid.ts";
 import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
-import { SERVED_APIS } from "../../../../src/controller/kafka/served-apis.ts";
+import { SERVED_APIS } from "../../../../src/controller/requests/kafka/served-apis.ts";
 import { AclOperation, ResourceType } from "../../../../src/protocol/acl-vocabulary.ts";
 import { APIS, type ApiName, type RequestInit } from "../../../../src/protocol/apis.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";

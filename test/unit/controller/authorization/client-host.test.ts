@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { clientHost } from "../../../../src/controller/authorization/client-host.ts";
+import { clientHost } from "../../../../src/controller/requests/authorization/client-host.ts";
 
 test.each([
   ["192.0.2.1", "192.0.2.1"],

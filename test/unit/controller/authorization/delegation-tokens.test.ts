@@ -2,7 +2,7 @@
 
 import { beforeEach, expect, test } from "vitest";
 import type { Cluster } from "../../../harness/controller/cluster.ts";
-import { guardedCluster, HttpClient } from "../http/http-client.ts";
+import { guardedCluster, HttpClient } from "../gateway-calls/http-client.ts";
 
 let cluster: Cluster;
 let admin: HttpClient;

@@ -1,11 +1,16 @@
 /** HTTP responses do not reveal whether a topic exists that the caller has no permission to describe. */
 
 import { beforeEach, describe, expect, it } from "vitest";
-import type { ConfigResourceRef } from "../../../../src/controller/api/api.ts";
+import type { ConfigResourceRef } from "../../../../src/controller/call-data/api.ts";
 import { AclOperation, PatternType } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { Cluster } from "../../../harness/controller/cluster.ts";
 import { acl, type Creation } from "../../state/acls/acls.ts";
-import { clusterWithTopic, type HttpClient, joinBroker, verdict } from "../http/http-client.ts";
+import {
+  clusterWithTopic,
+  type HttpClient,
+  joinBroker,
+  verdict,
+} from "../gateway-calls/http-client.ts";
 import { creation } from "../kafka/requests.ts";
 import { onCluster, TOPIC } from "./permission-row.ts";
 

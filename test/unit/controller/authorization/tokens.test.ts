@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
-import type { TokenChange } from "../../../../src/controller/api/access-tokens.ts";
+import type { TokenChange } from "../../../../src/controller/call-data/access-tokens.ts";
 import { isActivity } from "../../../../src/controller/parking/activity.ts";
 import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { Cluster } from "../../../harness/controller/cluster.ts";
@@ -15,7 +15,7 @@ import {
   hashOf,
   joinBroker,
   verdict,
-} from "../http/http-client.ts";
+} from "../gateway-calls/http-client.ts";
 import { creation } from "../kafka/requests.ts";
 
 const ALICE = "alice-token-";

@@ -1,7 +1,7 @@
 /** A controller tells its host which connections belong to registered brokers. */
 
 import { expect, test } from "vitest";
-import { guardedCluster, joinBroker } from "../http/http-client.ts";
+import { guardedCluster, joinBroker } from "../gateway-calls/http-client.ts";
 import { clusterWithBroker, creation, enveloped, fetchFrom, heartbeat } from "./requests.ts";
 
 test("heartbeats, fetches and forwarded requests mark the connection of a registered broker", () => {

@@ -2,12 +2,12 @@
 
 import { beforeEach, describe, expect, it } from "vitest";
 import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
-import type { NodeEvent } from "../../../../src/controller/node-event.ts";
+import type { NodeEvent } from "../../../../src/controller/node/node-event.ts";
 import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { Cluster } from "../../../harness/controller/cluster.ts";
 import type { Stream } from "../../../harness/controller/stream.ts";
 import { onCluster } from "../authorization/permission-row.ts";
-import { ADMIN, guardedCluster, HttpClient, hashOf } from "../http/http-client.ts";
+import { ADMIN, guardedCluster, HttpClient, hashOf } from "../gateway-calls/http-client.ts";
 
 const TOKEN_INVALID = "its access token has expired or was revoked";
 const TOKEN_UNVERIFIABLE =

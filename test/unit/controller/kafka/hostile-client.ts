@@ -7,13 +7,13 @@ import fc from "fast-check";
 import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { Prng } from "../../../../src/base/prng.ts";
 import { randomUuid, type Uuid } from "../../../../src/base/uuid.ts";
-import type { FormatDocument } from "../../../../src/controller/api/format-document.ts";
+import type { FormatDocument } from "../../../../src/controller/call-data/format-document.ts";
 import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
 import {
   createControllerNode,
   type NodeWithParts,
 } from "../../../../src/controller/controller-node.ts";
-import { SERVED_APIS } from "../../../../src/controller/kafka/served-apis.ts";
+import { SERVED_APIS } from "../../../../src/controller/requests/kafka/served-apis.ts";
 import { APIS, type ApiName } from "../../../../src/protocol/apis.ts";
 import { encode } from "../../../../src/protocol/codec.ts";
 import { FrameSplitter } from "../../../../src/protocol/frame-splitter.ts";

@@ -3,7 +3,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
-import { SERVED_APIS } from "../../../../src/controller/kafka/served-apis.ts";
+import { SERVED_APIS } from "../../../../src/controller/requests/kafka/served-apis.ts";
 import { APIS, type ApiName } from "../../../../src/protocol/apis.ts";
 import type { Schema } from "../../../../src/protocol/schema/schema.ts";
 import type { PartitionAt } from "../../../../src/state/model/metadata-view.ts";

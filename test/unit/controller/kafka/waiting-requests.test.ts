@@ -3,8 +3,8 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { complete } from "../../../../src/base/steps.ts";
-import { CONFIG_HANDLERS } from "../../../../src/controller/kafka/handlers/config-handlers.ts";
-import { KafkaConnection } from "../../../../src/controller/kafka/kafka-connection.ts";
+import { CONFIG_HANDLERS } from "../../../../src/controller/requests/kafka/handlers/config-handlers.ts";
+import { KafkaConnection } from "../../../../src/controller/requests/kafka/kafka-connection.ts";
 import { clusterWithBroker, creation } from "./requests.ts";
 
 test.each(["alterConfigs", "incrementalAlterConfigs"] as const)(

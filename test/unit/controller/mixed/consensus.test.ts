@@ -5,7 +5,7 @@ import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
 import { encodeRecord, type NewRecord } from "../../../../src/protocol/metadata-record.ts";
 import { inMetadataTopic } from "../../../../src/raft/metadata-partition.ts";
-import { committedLog } from "../http/keyed-writes.ts";
+import { committedLog } from "../gateway-calls/keyed-writes.ts";
 import { remove, request, votersAt } from "../quorum/voter-cluster.ts";
 import { SecuredCluster } from "../sasl/secured-cluster.ts";
 import { StandIns } from "./stand-ins.ts";

@@ -1,10 +1,10 @@
 /** What the controllers of a mixed quorum reply to the gateway. */
 
 import { expect, test } from "vitest";
-import type { TokenChange } from "../../../../src/controller/api/access-tokens.ts";
-import { GATEWAY_RETENTION_MS } from "../../../../src/controller/api/idempotency.ts";
+import type { TokenChange } from "../../../../src/controller/call-data/access-tokens.ts";
+import { GATEWAY_RETENTION_MS } from "../../../../src/controller/call-data/idempotency.ts";
 import type { PolicyChange } from "../../../../src/state/policies/decide-policy-change.ts";
-import { committedLog, keyed } from "../http/keyed-writes.ts";
+import { committedLog, keyed } from "../gateway-calls/keyed-writes.ts";
 import { ANONYMOUS, StandIns } from "./stand-ins.ts";
 
 const TOKEN = {

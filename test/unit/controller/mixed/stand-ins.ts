@@ -4,7 +4,7 @@
  */
 
 import type { Damage } from "../../../../src/base/damage-error.ts";
-import type { ApiReply, ApiRequest } from "../../../../src/controller/call-table.ts";
+import type { ApiReply, ApiRequest } from "../../../../src/controller/node/call-table.ts";
 import type { PeerSoftware } from "../../../../src/controller/quorum/apache-peers.ts";
 import { readRequest, readRequestBody } from "../../../../src/protocol/request-frame.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";

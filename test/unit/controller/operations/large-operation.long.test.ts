@@ -2,7 +2,7 @@
 
 import { expect, onTestFinished, test } from "vitest";
 import { DEFAULT_UNITS } from "../../../../src/base/work-budget.ts";
-import type { RequestedChange } from "../../../../src/controller/api/operations.ts";
+import type { RequestedChange } from "../../../../src/controller/call-data/operations.ts";
 import { planMoves } from "../../../../src/state/planning/plan-moves.ts";
 import { LargeCluster } from "../../../harness/controller/large-cluster.ts";
 import { markedPartitions } from "../../../support/marked-partitions.ts";

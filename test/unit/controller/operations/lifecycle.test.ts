@@ -5,8 +5,11 @@ import { EventCollector } from "../../../../client/sentences/events.ts";
 import { explainHistory } from "../../../../client/sentences/history.ts";
 import { operationNotes } from "../../../../host/restore/operation-notes.ts";
 import { concatBytes } from "../../../../src/base/concat-bytes.ts";
-import { renumberedBatches, renumberedId } from "../../../../src/controller/restore/renumbering.ts";
-import { takeoverEpoch } from "../../../../src/controller/restore/takeover.ts";
+import {
+  renumberedBatches,
+  renumberedId,
+} from "../../../../src/controller/migration/restore/renumbering.ts";
+import { takeoverEpoch } from "../../../../src/controller/migration/restore/takeover.ts";
 import { readBatches } from "../../../../src/protocol/record-batch.ts";
 import { snapshotBatches } from "../../../../src/state/snapshots/snapshot-batches.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";

@@ -3,7 +3,10 @@
 import { expect } from "vitest";
 import { Prng } from "../../../../src/base/prng.ts";
 import { randomUuid } from "../../../../src/base/uuid.ts";
-import type { RequestedChange, RequestedGoal } from "../../../../src/controller/api/operations.ts";
+import type {
+  RequestedChange,
+  RequestedGoal,
+} from "../../../../src/controller/call-data/operations.ts";
 import type { ApiName, RequestInit, ResponseOf } from "../../../../src/protocol/apis.ts";
 import {
   ConfigResource,

@@ -1,8 +1,8 @@
 /** When the gateway relies on the replies of parked controllers. */
 
 import { expect, test } from "vitest";
-import { ParkedReplies } from "../../../../src/controller/api/parked.ts";
-import type { ApiReply } from "../../../../src/controller/call-table.ts";
+import { ParkedReplies } from "../../../../src/controller/call-data/parked.ts";
+import type { ApiReply } from "../../../../src/controller/node/call-table.ts";
 
 const REFUSAL = { kind: "unauthenticated", message: "unknown" } as const;
 

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import {
   listenerProperty,
   mechanismProperty,
-} from "../../../../src/controller/properties/listeners.ts";
-import { nodeConfig } from "../../../../src/controller/properties/node-config.ts";
+} from "../../../../src/controller/config/properties/listeners.ts";
+import { nodeConfig } from "../../../../src/controller/config/properties/node-config.ts";
 import { parseProperties } from "../../../../src/state/java/java-properties.ts";
 
 const FILE = `

@@ -6,8 +6,8 @@ import { isDeepStrictEqual } from "node:util";
 import { expect, test } from "vitest";
 import { reportIgnoredProperties } from "../../../../host/output/ignored-properties.ts";
 import { controllerConfig } from "../../../../src/controller/config/controller-config.ts";
-import { ignoredProperties } from "../../../../src/controller/properties/ignored-properties.ts";
-import { nodeConfig } from "../../../../src/controller/properties/node-config.ts";
+import { ignoredProperties } from "../../../../src/controller/config/properties/ignored-properties.ts";
+import { nodeConfig } from "../../../../src/controller/config/properties/node-config.ts";
 import { parseProperties } from "../../../../src/state/java/java-properties.ts";
 
 const ROOT = join(import.meta.dirname, "../../../..");

@@ -1,8 +1,11 @@
 /** The properties of SASL and of the principals of voters. */
 
 import { expect, test } from "vitest";
-import { listenerSecurity, voterLogin } from "../../../../src/controller/properties/sasl-config.ts";
-import { voterPrincipals } from "../../../../src/controller/properties/voter-principals.ts";
+import {
+  listenerSecurity,
+  voterLogin,
+} from "../../../../src/controller/config/properties/sasl-config.ts";
+import { voterPrincipals } from "../../../../src/controller/config/properties/voter-principals.ts";
 
 const JAAS = "listener.name.controller.plain.sasl.jaas.config";
 const PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";

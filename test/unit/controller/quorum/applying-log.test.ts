@@ -2,7 +2,7 @@
 
 import { beforeEach, expect, test } from "vitest";
 import { WorkBudget } from "../../../../src/base/work-budget.ts";
-import { ApplyingLog } from "../../../../src/controller/metadata/applying-log.ts";
+import { ApplyingLog } from "../../../../src/controller/engine/metadata/applying-log.ts";
 import { encodeRecord } from "../../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readBatch } from "../../../../src/protocol/record-batch.ts";
 import { record, TOPIC_A, TOPIC_B } from "../../../sim/invariant/histories.ts";

@@ -1,8 +1,8 @@
 /** Events that a controller handles together. */
 
 import { expect, test } from "vitest";
-import type { ApiRequest } from "../../../../src/controller/call-table.ts";
-import type { NodeEvent } from "../../../../src/controller/node-event.ts";
+import type { ApiRequest } from "../../../../src/controller/node/call-table.ts";
+import type { NodeEvent } from "../../../../src/controller/node/node-event.ts";
 import { MAX_BATCH_SIZE } from "../../../../workers/controller/runtime/event-batching.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import { joinBroker } from "../kafka/requests.ts";

@@ -4,13 +4,13 @@ import { beforeEach, describe, expect, test } from "vitest";
 import { Prng } from "../../../../src/base/prng.ts";
 import { randomUuid } from "../../../../src/base/uuid.ts";
 import { WorkBudget, WorkCost } from "../../../../src/base/work-budget.ts";
-import type { LogRecordJson } from "../../../../src/controller/api/log-record.ts";
-import { ApplyingLog } from "../../../../src/controller/metadata/applying-log.ts";
+import type { LogRecordJson } from "../../../../src/controller/call-data/log-record.ts";
+import { ApplyingLog } from "../../../../src/controller/engine/metadata/applying-log.ts";
 import {
   type DecodedBatch,
   DecodedBatchCache,
-} from "../../../../src/controller/reads/decoded-batch-cache.ts";
-import { CommittedLog } from "../../../../src/controller/reads/read-log.ts";
+} from "../../../../src/controller/requests/queries/decoded-batch-cache.ts";
+import { CommittedLog } from "../../../../src/controller/requests/queries/read-log.ts";
 import { encodeRecord } from "../../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readBatch } from "../../../../src/protocol/record-batch.ts";
 import type { StoredLog } from "../../../../src/raft/storage/raft-log.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { EventLog } from "../../../../src/controller/reporting/event-log.ts";
+import { EventLog } from "../../../../src/controller/engine/reporting/event-log.ts";
 
 it("returns the lines once, grouped by kind of event", () => {
   const log = new EventLog();

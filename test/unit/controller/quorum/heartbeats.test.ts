@@ -3,7 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import type { Steps } from "../../../../src/base/steps.ts";
-import type { Idempotency } from "../../../../src/controller/api/idempotency.ts";
+import type { Idempotency } from "../../../../src/controller/call-data/idempotency.ts";
 import {
   AclOperation,
   CLUSTER_NAME,
@@ -14,7 +14,7 @@ import { APIS, type ApiName, type RequestInit } from "../../../../src/protocol/a
 import { decodeResponse } from "../../../../src/protocol/request-frame.ts";
 import type { Stream } from "../../../harness/controller/stream.ts";
 import { acl, aclFilter } from "../../state/acls/acls.ts";
-import { guardedCluster, HttpClient, joinBroker, verdict } from "../http/http-client.ts";
+import { guardedCluster, HttpClient, joinBroker, verdict } from "../gateway-calls/http-client.ts";
 import { heartbeat } from "../kafka/requests.ts";
 
 const SESSION_MS = 9000;

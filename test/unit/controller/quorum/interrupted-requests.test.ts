@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { METADATA_TOPIC } from "../../../../src/base/uuid.ts";
-import type { ApiRequest } from "../../../../src/controller/call-table.ts";
+import type { ApiRequest } from "../../../../src/controller/node/call-table.ts";
 import { encodeRequest } from "../../../../src/protocol/request-frame.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import { joinBroker } from "../kafka/requests.ts";

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from "vitest";
 import type { Steps } from "../../../../src/base/steps.ts";
-import type { ControllerParts } from "../../../../src/controller/controller-parts.ts";
+import type { ControllerParts } from "../../../../src/controller/node/controller-parts.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import {
   guardedCluster,
@@ -10,7 +10,7 @@ import {
   joinBroker,
   requestsOf,
   verdict,
-} from "../http/http-client.ts";
+} from "../gateway-calls/http-client.ts";
 import { creation, heartbeat } from "../kafka/requests.ts";
 
 /** Each event makes one step. */

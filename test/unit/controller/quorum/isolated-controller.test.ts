@@ -1,13 +1,13 @@
 /** A controller that has lost contact with the quorum soon stops accepting access tokens. */
 
 import { beforeEach, describe, expect, it } from "vitest";
-import type { Consistency } from "../../../../src/controller/api/api.ts";
-import type { ApiReply } from "../../../../src/controller/call-table.ts";
-import type { NodeEvent } from "../../../../src/controller/node-event.ts";
+import type { Consistency } from "../../../../src/controller/call-data/api.ts";
+import type { ApiReply } from "../../../../src/controller/node/call-table.ts";
+import type { NodeEvent } from "../../../../src/controller/node/node-event.ts";
 import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { Cluster } from "../../../harness/controller/cluster.ts";
 import { onCluster } from "../authorization/permission-row.ts";
-import { guardedCluster, HttpClient } from "../http/http-client.ts";
+import { guardedCluster, HttpClient } from "../gateway-calls/http-client.ts";
 
 const ANYWHERE: Consistency = { kind: "min-offset", offset: 0, anywhere: true };
 const CLUSTER = { what: "cluster" } as const;

@@ -1,11 +1,11 @@
 /** The metrics of controllers, in any state, and the permission to read them. */
 
 import { describe, expect, it } from "vitest";
-import type { ControllerFacts } from "../../../../src/controller/api/controller-facts.ts";
-import type { RequestIdentity } from "../../../../src/controller/api/request-identity.ts";
-import type { ApiReply } from "../../../../src/controller/call-table.ts";
+import type { ControllerFacts } from "../../../../src/controller/call-data/controller-facts.ts";
+import type { RequestIdentity } from "../../../../src/controller/call-data/request-identity.ts";
 import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
-import { readMetrics } from "../../../../src/controller/read-metrics.ts";
+import type { ApiReply } from "../../../../src/controller/node/call-table.ts";
+import { readMetrics } from "../../../../src/controller/node/read-metrics.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import { LargeCluster } from "../../../harness/controller/large-cluster.ts";
 import { clusterWithBroker, creation } from "../kafka/requests.ts";

@@ -1,7 +1,7 @@
 /** Averages, maxima and rates in two windows of 30 s, and latency buckets. */
 import { expect, test } from "vitest";
 import { LATENCY_BOUNDS_MS, LatencyHistogram } from "../../../../src/base/latency-histogram.ts";
-import { SampledStat } from "../../../../src/controller/reporting/sampled-stat.ts";
+import { SampledStat } from "../../../../src/controller/engine/reporting/sampled-stat.ts";
 
 test("a statistic without measurements has no average or maximum, and a rate of 0", () => {
   const stat = new SampledStat(0);

@@ -2,7 +2,7 @@
 
 import { beforeEach, expect, test } from "vitest";
 import { WorkBudget } from "../../../../src/base/work-budget.ts";
-import { ApplyingLog } from "../../../../src/controller/metadata/applying-log.ts";
+import { ApplyingLog } from "../../../../src/controller/engine/metadata/applying-log.ts";
 import { encodeRecord, type NewRecord } from "../../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readBatch } from "../../../../src/protocol/record-batch.ts";
 import { MemoryLog } from "../../../support/memory-log.ts";

@@ -2,7 +2,10 @@
 
 import { expect, test } from "vitest";
 import { WorkBudget } from "../../../../src/base/work-budget.ts";
-import { ApplyingLog, type LogView } from "../../../../src/controller/metadata/applying-log.ts";
+import {
+  ApplyingLog,
+  type LogView,
+} from "../../../../src/controller/engine/metadata/applying-log.ts";
 import { encodeRecord, type NewRecord } from "../../../../src/protocol/metadata-record.ts";
 import { encodeBatch, readBatch } from "../../../../src/protocol/record-batch.ts";
 import { decidingRule } from "../../../../src/state/acls/standard-authorizer.ts";

@@ -5,7 +5,7 @@ import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { RATE } from "../../../../src/limits/limits.ts";
 import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
 import { acl } from "../../state/acls/acls.ts";
-import { guardedCluster, HttpClient, joinBroker, verdict } from "../http/http-client.ts";
+import { guardedCluster, HttpClient, joinBroker, verdict } from "../gateway-calls/http-client.ts";
 import { creation } from "../kafka/requests.ts";
 
 /** A topic takes about a second at this rate. */

@@ -11,7 +11,7 @@ import {
   topicOf,
   type Write,
   written,
-} from "../http/keyed-writes.ts";
+} from "../gateway-calls/keyed-writes.ts";
 import { quorumOf, request, votersAt } from "../quorum/voter-cluster.ts";
 
 const SUCCESS = { kind: "written", body: { errorCode: ErrorCode.NONE } };

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { MEMORY } from "../../../../src/limits/limits.ts";
 import { MemoryBudget } from "../../../../src/limits/memory-budget.ts";
-import { ADMIN, guardedCluster, HttpClient } from "../http/http-client.ts";
+import { ADMIN, guardedCluster, HttpClient } from "../gateway-calls/http-client.ts";
 import { clusterWithBroker, creation } from "../kafka/requests.ts";
 
 const { NONE, THROTTLING_QUOTA_EXCEEDED, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;

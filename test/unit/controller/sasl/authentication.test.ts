@@ -2,11 +2,11 @@
 
 import { describe, expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
-import { tokenText } from "../../../../src/controller/api/access-token-text.ts";
+import { tokenText } from "../../../../src/controller/call-data/access-token-text.ts";
 import { ConnectionRank } from "../../../../src/limits/connection-limit.ts";
 import type { RequestInit } from "../../../../src/protocol/apis.ts";
 import type { Stream } from "../../../harness/controller/stream.ts";
-import { HttpClient, hashOf } from "../http/http-client.ts";
+import { HttpClient, hashOf } from "../gateway-calls/http-client.ts";
 import { HOST, plain, SecuredCluster, SOFTWARE, scram, upserting } from "./secured-cluster.ts";
 
 const INVALID_PLAIN = "Authentication failed: Invalid username or password";

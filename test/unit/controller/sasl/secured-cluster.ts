@@ -2,7 +2,7 @@
 
 import { pbkdf2Sync } from "node:crypto";
 import { bytesToHex } from "@noble/hashes/utils.js";
-import type { BootstrapCredential } from "../../../../src/controller/api/format-document.ts";
+import type { BootstrapCredential } from "../../../../src/controller/call-data/format-document.ts";
 import { STANDARD_AUTHORIZER } from "../../../../src/controller/config/controller-config.ts";
 import type { RequestInit, ResponseOf } from "../../../../src/protocol/apis.ts";
 import { decodeResponse } from "../../../../src/protocol/request-frame.ts";
@@ -11,7 +11,7 @@ import { type SaslLogin, saslClient } from "../../../../src/protocol/sasl/sasl-c
 import { keysOf } from "../../../../src/protocol/sasl/scram-proofs.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import type { Stream } from "../../../harness/controller/stream.ts";
-import { ADMIN, hashOf } from "../http/http-client.ts";
+import { ADMIN, hashOf } from "../gateway-calls/http-client.ts";
 
 export const HOST = "10.0.0.1";
 export const SOFTWARE = { clientSoftwareName: "test", clientSoftwareVersion: "1" };

@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { METADATA_TOPIC_ID } from "../../../../src/base/uuid.ts";
-import { tokenText } from "../../../../src/controller/api/access-token-text.ts";
+import { tokenText } from "../../../../src/controller/call-data/access-token-text.ts";
 import { ConnectionRank } from "../../../../src/limits/connection-limit.ts";
 import { AclOperation } from "../../../../src/protocol/acl-vocabulary.ts";
 import type { RequestInit } from "../../../../src/protocol/apis.ts";
@@ -11,7 +11,7 @@ import { decodeResponse, encodeRequest } from "../../../../src/protocol/request-
 import { inMetadataTopic } from "../../../../src/raft/metadata-partition.ts";
 import type { Stream } from "../../../harness/controller/stream.ts";
 import { onCluster, principalBytes } from "../authorization/permission-row.ts";
-import { HttpClient, hashOf } from "../http/http-client.ts";
+import { HttpClient, hashOf } from "../gateway-calls/http-client.ts";
 import { enveloped } from "../kafka/requests.ts";
 import { HOST, plain, SecuredCluster, scram, upserting } from "./secured-cluster.ts";
 

@@ -1,7 +1,7 @@
 /** Voters authenticate before there is a leader, and credentials that were replaced do not come back. */
 
 import { expect, test } from "vitest";
-import { tokenText } from "../../../../src/controller/api/access-token-text.ts";
+import { tokenText } from "../../../../src/controller/call-data/access-token-text.ts";
 import { plain, SecuredCluster, SOFTWARE, scram, upserting } from "./secured-cluster.ts";
 
 const FIRST = scram("voter", "first");

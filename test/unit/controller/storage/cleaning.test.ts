@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { ErrorCode } from "../../../../src/base/error-code.ts";
 import { MAX_HISTORY_BYTES } from "../../../../src/controller/storage/history-size.ts";
-import { keyed, topicOf } from "../http/keyed-writes.ts";
+import { keyed, topicOf } from "../gateway-calls/keyed-writes.ts";
 import { creation } from "../kafka/requests.ts";
 import { NO_RETENTION, SnapshotCluster } from "./snapshot-cluster.ts";
 

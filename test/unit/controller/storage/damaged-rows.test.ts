@@ -3,8 +3,8 @@
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { MAX_ROW_BYTES } from "../../../../src/base/row-overflow.ts";
-import { discardFormat } from "../../../../src/controller/format-store.ts";
-import { sqlSourceStores } from "../../../../src/controller/node-stores.ts";
+import { discardFormat } from "../../../../src/controller/storage/format-store.ts";
+import { sqlSourceStores } from "../../../../src/controller/storage/node-stores.ts";
 import { type Batch, readBatch } from "../../../../src/protocol/record-batch.ts";
 import { discardElection } from "../../../../src/raft/storage/election-store.ts";
 import { Snapshots } from "../../../../src/raft/storage/snapshots.ts";

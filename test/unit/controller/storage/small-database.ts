@@ -3,7 +3,7 @@
 import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import { DamageError } from "../../../../src/base/damage-error.ts";
 import type { Sql } from "../../../../src/base/sql.ts";
-import { sqlSourceStores } from "../../../../src/controller/node-stores.ts";
+import { sqlSourceStores } from "../../../../src/controller/storage/node-stores.ts";
 import { encodeControlRecord } from "../../../../src/protocol/control-record.ts";
 import { type Batch, encodeBatch, readBatch } from "../../../../src/protocol/record-batch.ts";
 import { Snapshots } from "../../../../src/raft/storage/snapshots.ts";

@@ -2,7 +2,10 @@
 
 import { expect } from "vitest";
 import { METADATA_TOPIC } from "../../../../src/base/uuid.ts";
-import type { SnapshotAction, StorageFacts } from "../../../../src/controller/api/snapshots.ts";
+import type {
+  SnapshotAction,
+  StorageFacts,
+} from "../../../../src/controller/call-data/snapshots.ts";
 import type { Snapshot, SnapshotId } from "../../../../src/raft/storage/snapshot-store.ts";
 import { Cluster } from "../../../harness/controller/cluster.ts";
 import type { Stream } from "../../../harness/controller/stream.ts";

@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { NodeSql } from "../../../../host/storage/databases/node-sql.ts";
 import type { Sql } from "../../../../src/base/sql.ts";
-import { sqlSourceStores } from "../../../../src/controller/node-stores.ts";
+import { sqlSourceStores } from "../../../../src/controller/storage/node-stores.ts";
 import { type Batch, readBatch } from "../../../../src/protocol/record-batch.ts";
 import { SqlLog } from "../../../../src/raft/storage/sql-log.ts";
 import { batchOf, smallDatabase } from "./small-database.ts";

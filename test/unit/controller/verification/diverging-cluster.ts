@@ -1,7 +1,7 @@
 /** A cluster in which chosen controllers store a wrong value with valid checksums, as a faulty build would. */
 
 import { expect, onTestFinished, vi } from "vitest";
-import type { NodeEvent } from "../../../../src/controller/node-event.ts";
+import type { NodeEvent } from "../../../../src/controller/node/node-event.ts";
 import { configRow } from "../../../../src/state/table/rows/small-rows.ts";
 import { WriteBehindStore } from "../../../../src/state/table/write-behind-store.ts";
 import { SnapshotCluster } from "../storage/snapshot-cluster.ts";

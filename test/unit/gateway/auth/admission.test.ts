@@ -1,7 +1,7 @@
 /** The checks before a controller is called, and the common headers of responses. */
 
 import { beforeEach, expect, test } from "vitest";
-import type { ApiReply, ApiRequest } from "../../../../src/controller/call-table.ts";
+import type { ApiReply, ApiRequest } from "../../../../src/controller/node/call-table.ts";
 import { createApp } from "../../../../workers/gateway/app.ts";
 import {
   type Access,

@@ -1,7 +1,7 @@
 /** Parsing of the Authorization header. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { parseToken, tokenText } from "../../../../src/controller/api/access-token-text.ts";
+import { parseToken, tokenText } from "../../../../src/controller/call-data/access-token-text.ts";
 import { bearerText, credentialsOf, secretHash } from "../../../../workers/gateway/auth/bearer.ts";
 import { HttpError } from "../../../../workers/gateway/http/kafka-error.ts";
 

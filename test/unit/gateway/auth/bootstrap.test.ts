@@ -1,7 +1,7 @@
 /** Creating the cluster with the bootstrap token, and the first access token. */
 
 import { expect, test } from "vitest";
-import type { ApiReply } from "../../../../src/controller/call-table.ts";
+import type { ApiReply } from "../../../../src/controller/node/call-table.ts";
 import { firstAccessToken, tokenIdOf } from "../../../../workers/gateway/auth/bootstrap.ts";
 import {
   BOOTSTRAP_TOKEN,

@@ -3,7 +3,7 @@
 import { sha256 } from "@noble/hashes/sha2.js";
 import { beforeAll, expect, test } from "vitest";
 import { itemOf } from "../../../../client/sentences/changes.ts";
-import { parseToken } from "../../../../src/controller/api/access-token-text.ts";
+import { parseToken } from "../../../../src/controller/call-data/access-token-text.ts";
 import { isLongRun } from "../../../layers.ts";
 import { type Incident, incident, offsetOf } from "./incident.ts";
 

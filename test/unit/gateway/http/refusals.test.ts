@@ -1,7 +1,7 @@
 /** Invalid requests and their status, error code and message. */
 
 import { beforeAll, beforeEach, expect, test, vi } from "vitest";
-import type { ApiReply, ApiRequest } from "../../../../src/controller/call-table.ts";
+import type { ApiReply, ApiRequest } from "../../../../src/controller/node/call-table.ts";
 import { SIZE } from "../../../../src/limits/limits.ts";
 import { Transfers } from "../../../../workers/gateway/http/transfers.ts";
 import { LiveGateway } from "../live-gateway.ts";

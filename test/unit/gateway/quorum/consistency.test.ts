@@ -1,7 +1,7 @@
 /** Consistency of reads: linearizable, at least as of an offset (min_offset), or as of an offset (at_offset). */
 
 import { beforeEach, expect, test } from "vitest";
-import type { ApiReply, ApiRequest } from "../../../../src/controller/call-table.ts";
+import type { ApiReply, ApiRequest } from "../../../../src/controller/node/call-table.ts";
 import { ROUTES } from "../../../../workers/gateway/route-table.ts";
 import { type Answer, LiveGateway } from "../live-gateway.ts";
 

@@ -2,9 +2,9 @@
 
 import { beforeEach, expect, test } from "vitest";
 import { isUuid } from "../../../../src/base/uuid.ts";
-import type { FormatDocument } from "../../../../src/controller/api/format-document.ts";
-import type { ApiReply, ApiRequest } from "../../../../src/controller/call-table.ts";
-import { resolveLevels } from "../../../../src/controller/formatting.ts";
+import type { FormatDocument } from "../../../../src/controller/call-data/format-document.ts";
+import type { ApiReply, ApiRequest } from "../../../../src/controller/node/call-table.ts";
+import { resolveLevels } from "../../../../src/controller/node/formatting.ts";
 import { createApp } from "../../../../workers/gateway/app.ts";
 import type { ControllerDirectory } from "../../../../workers/gateway/quorum/controller-directory.ts";
 import { VirtualTimers } from "../http/virtual-timers.ts";

@@ -1,8 +1,8 @@
 /** How a call finds the active controller, its time limits, and the outcome when a reply is lost. */
 
 import { beforeEach, expect, test } from "vitest";
-import { PARKED } from "../../../../src/controller/api/parked.ts";
-import type { ApiReply, ApiRequest } from "../../../../src/controller/call-table.ts";
+import { PARKED } from "../../../../src/controller/call-data/parked.ts";
+import type { ApiReply, ApiRequest } from "../../../../src/controller/node/call-table.ts";
 import type { Timers } from "../../../../workers/bindings/timers.ts";
 import {
   type LeaderCache,

@@ -4,7 +4,7 @@
  */
 
 import { expect, test } from "vitest";
-import type { ApiReply, ApiRequest } from "../../../../src/controller/call-table.ts";
+import type { ApiReply, ApiRequest } from "../../../../src/controller/node/call-table.ts";
 import { LiveGateway } from "../live-gateway.ts";
 
 const CONFIG = "/broker-configs/log.retention.ms";

@@ -1,7 +1,7 @@
 /** The gateway adds no work to a controller that has too much. */
 
 import { expect, test, vi } from "vitest";
-import type { ApiReply, ApiRequest } from "../../../../src/controller/call-table.ts";
+import type { ApiReply, ApiRequest } from "../../../../src/controller/node/call-table.ts";
 import { wait } from "../../../../workers/bindings/timers.ts";
 import { LeaderClient } from "../../../../workers/gateway/quorum/leader-client.ts";
 import { readAtController } from "../../../../workers/gateway/quorum/read-at-controller.ts";

@@ -1,7 +1,7 @@
 /** /readyz responds within 2 s, whatever the controllers do. */
 
 import { beforeEach, describe, expect, test } from "vitest";
-import type { ApiReply, ApiRequest } from "../../../../src/controller/call-table.ts";
+import type { ApiReply, ApiRequest } from "../../../../src/controller/node/call-table.ts";
 import { createApp } from "../../../../workers/gateway/app.ts";
 import { VirtualTimers } from "../http/virtual-timers.ts";
 

@@ -1,8 +1,8 @@
 /** The life of a broker on the HTTP API, with plain requests. */
 
 import { beforeEach, expect, test } from "vitest";
-import { WRITE_API } from "../../../../src/controller/api/api.ts";
-import { SERVED_APIS } from "../../../../src/controller/kafka/served-apis.ts";
+import { WRITE_API } from "../../../../src/controller/call-data/api.ts";
+import { SERVED_APIS } from "../../../../src/controller/requests/kafka/served-apis.ts";
 import type { ApiName } from "../../../../src/protocol/apis.ts";
 import { ROUTES } from "../../../../workers/gateway/route-table.ts";
 import { LiveGateway } from "../live-gateway.ts";

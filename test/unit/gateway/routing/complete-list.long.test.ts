@@ -1,6 +1,6 @@
 /** A client that asks for no page gets the complete list. */
 import { beforeAll, beforeEach, expect, test } from "vitest";
-import type { ApiReply } from "../../../../src/controller/call-table.ts";
+import type { ApiReply } from "../../../../src/controller/node/call-table.ts";
 import { ROUTES } from "../../../../workers/gateway/route-table.ts";
 import { liveClient } from "../../client/live-client.ts";
 import { EXAMPLES } from "../every-operation.ts";

@@ -3,8 +3,8 @@
 import { beforeEach, expect, test, vi } from "vitest";
 import type { MetadataUpdates, WatchEvent } from "../../../../client/generated/types.ts";
 import { encodeBase64Url } from "../../../../src/base/base64.ts";
-import type { WatchFilter } from "../../../../src/controller/api/watch.ts";
-import type { ApiRequest } from "../../../../src/controller/call-table.ts";
+import type { WatchFilter } from "../../../../src/controller/call-data/watch.ts";
+import type { ApiRequest } from "../../../../src/controller/node/call-table.ts";
 import { MetadataReader } from "../../../../src/state/table/metadata-reader.ts";
 import { brokerRow } from "../../../../src/state/table/rows/broker-row.ts";
 import { LiveGateway } from "../live-gateway.ts";

@@ -5,9 +5,9 @@ import { expect, test } from "vitest";
 import { Prng } from "../../../../src/base/prng.ts";
 import { complete, mapSteps } from "../../../../src/base/steps.ts";
 import { DEFAULT_UNITS } from "../../../../src/base/work-budget.ts";
-import type { Page } from "../../../../src/controller/api/api.ts";
-import type { ReadContext } from "../../../../src/controller/reads/read-entry.ts";
-import { listReads } from "../../../../src/controller/reads/read-lists.ts";
+import type { Page } from "../../../../src/controller/call-data/api.ts";
+import type { ReadContext } from "../../../../src/controller/requests/queries/read-entry.ts";
+import { listReads } from "../../../../src/controller/requests/queries/read-lists.ts";
 import {
   AclOperation,
   PatternType,

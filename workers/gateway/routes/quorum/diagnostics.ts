@@ -1,7 +1,7 @@
 /** The route with the facts for `quorate doctor` that neither the members nor the metrics have. */
 
 import { present } from "../../../../src/base/assert.ts";
-import type { ProbeReport } from "../../../../src/controller/api/probe.ts";
+import type { ProbeReport } from "../../../../src/controller/call-data/probe.ts";
 import { withDeadline } from "../../../bindings/timers.ts";
 import { isLoopbackName } from "../../auth/access.ts";
 import { backupFolder, storedBackups } from "../../backup/stored-backups.ts";

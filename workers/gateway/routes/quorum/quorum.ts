@@ -1,12 +1,12 @@
 /** Routes that describe the quorum, and that list and unregister controllers. */
 
-import type { ControllerEndpoint } from "../../../../src/controller/api/controller-facts.ts";
-import { MAX_READY_STALENESS_MS } from "../../../../src/controller/api/follower.ts";
+import type { ControllerEndpoint } from "../../../../src/controller/call-data/controller-facts.ts";
+import { MAX_READY_STALENESS_MS } from "../../../../src/controller/call-data/follower.ts";
 import type {
   Election,
   QuorumDescription,
   QuorumReplica,
-} from "../../../../src/controller/api/read-result.ts";
+} from "../../../../src/controller/call-data/read-result.ts";
 import type { LeaderChange } from "../../../../src/raft/role-history.ts";
 import { notFound, requireNoError } from "../../http/kafka-error.ts";
 import { readMembers } from "../../quorum/read-members.ts";

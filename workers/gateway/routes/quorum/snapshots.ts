@@ -1,7 +1,7 @@
 /** Routes that list, create and download the snapshots of the active controller (KIP-630). */
 
 import * as v from "valibot";
-import { snapshotName } from "../../../../src/controller/api/snapshots.ts";
+import { snapshotName } from "../../../../src/controller/call-data/snapshots.ts";
 import type { Snapshot } from "../../../../src/raft/storage/snapshot-store.ts";
 import { badRequest } from "../../http/kafka-error.ts";
 import { downloadStream } from "../../routing/bodies.ts";

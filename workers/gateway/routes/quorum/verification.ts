@@ -1,6 +1,6 @@
 /** Routes that have the voters verify their storage and compare their states. */
 
-import type { VerificationReport } from "../../../../src/controller/api/verification.ts";
+import type { VerificationReport } from "../../../../src/controller/call-data/verification.ts";
 import { wait } from "../../../bindings/timers.ts";
 import { notFound } from "../../http/kafka-error.ts";
 import type { QuorumClient } from "../../quorum/quorum-client.ts";

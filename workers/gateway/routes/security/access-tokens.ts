@@ -4,8 +4,8 @@
  */
 
 import * as v from "valibot";
-import { tokenText } from "../../../../src/controller/api/access-token-text.ts";
-import type { AccessTokenFacts } from "../../../../src/controller/api/access-tokens.ts";
+import { tokenText } from "../../../../src/controller/call-data/access-token-text.ts";
+import type { AccessTokenFacts } from "../../../../src/controller/call-data/access-tokens.ts";
 import { secretHash } from "../../auth/bearer.ts";
 import { base64url, TOKEN_ID_BYTES, tokenIdOf } from "../../auth/bootstrap.ts";
 import { notFound } from "../../http/kafka-error.ts";

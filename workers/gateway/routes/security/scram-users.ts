@@ -1,8 +1,8 @@
 /** Routes that list, set and delete SCRAM credentials. Responses never contain secrets. */
 
 import * as v from "valibot";
-import type { ScramCredentialFacts } from "../../../../src/controller/api/read-result.ts";
-import { scramMechanismName } from "../../../../src/controller/reads/item-json.ts";
+import type { ScramCredentialFacts } from "../../../../src/controller/call-data/read-result.ts";
+import { scramMechanismName } from "../../../../src/controller/requests/queries/item-json.ts";
 import { MAX_ITERATIONS, MIN_ITERATIONS } from "../../../../src/protocol/sasl/scram-proofs.ts";
 import {
   type Salted,

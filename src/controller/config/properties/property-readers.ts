@@ -1,0 +1,103 @@
+/**
+ * Which part of a controller reads a property: the core, the node, the HTTPS listener or a
+ * controller listener. A property has an effect if at least one of them reads it.
+ */
+
+import { CONTROLLER_DEFAULTS } from "../../../state/configs/broker-config.ts";
+import { GROUP_LIMITS } from "../../../state/configs/group-config.ts";
+import {
+  NODE_PROPERTIES,
+  SASL_LISTENER_PROPERTIES,
+  TLS_PROPERTIES,
+} from "./definitions/listener-properties.ts";
+import {
+  type Listener,
+  listenerPrefix,
+  type Properties,
+  splitProperty,
+  usesSasl,
+  usesTls,
+} from "./listeners.ts";
+import { HTTPS_PREFIX, type NodeConfig } from "./node-config.ts";
+import { CLASS_PROPERTIES, usesClass } from "./refused-properties.ts";
+import { COMMON_PROPERTIES } from "./typed-property.ts";
+
+/** The broker configs that hold the limits of group configs. */
+const GROUP_LIMIT_NAMES = GROUP_LIMITS.flatMap(({ min, max }) => [min, max])
+  .map((limit) => limit?.[0])
+  .filter((name) => name !== undefined);
+
+/** These have an effect on every host. */
+export const OF_CONTROLLER: ReadonlySet<string> = new Set([
+  ...CONTROLLER_DEFAULTS.keys(),
+  ...GROUP_LIMIT_NAMES,
+  ...Object.keys(COMMON_PROPERTIES),
+]);
+
+/** These have an effect only with `quorate controller`. */
+export const OF_NODE: ReadonlySet<string> = new Set(Object.keys(NODE_PROPERTIES));
+
+/** These have an effect on a listener with TLS. */
+const OF_TLS = new Set(Object.keys(TLS_PROPERTIES));
+
+/** These have an effect on a listener with SASL. */
+const OF_SASL = new Set(Object.keys(SASL_LISTENER_PROPERTIES));
+
+/** These have an effect with the prefixes of such a listener and a mechanism. */
+const OF_MECHANISM = new Set(["connections.max.reauth.ms", "sasl.jaas.config"]);
+
+/**
+ * Whether the controller reads the property `name`. `node` is null on the hosts whose listeners and
+ * folders do not come from properties. A property that names a class counts as read where Kafka
+ * would use the class: the classes that are not refused are those whose behaviour Quorate has.
+ */
+export function hasEffect(properties: Properties, name: string, node: NodeConfig | null): boolean {
+  if (node === null) return OF_CONTROLLER.has(name) || CLASS_PROPERTIES.has(name);
+  return (
+    OF_CONTROLLER.has(name) ||
+    isReadByNode(name, node) ||
+    (hasHttps(node) && isReadByHttps(name)) ||
+    isReadByListener(name, node.listeners, properties)
+  );
+}
+
+function hasHttps({ httpListener }: NodeConfig): boolean {
+  return httpListener.protocol === "https";
+}
+
+/** The properties that concern the whole node, and so have no prefix. */
+function isReadByNode(name: string, node: NodeConfig): boolean {
+  if (CLASS_PROPERTIES.has(name)) return usesClass(name, node.listeners, hasHttps(node));
+  // A controller connects to the others through the first listener.
+  const logsIn = usesSasl(node.listeners[0].securityProtocol);
+  return OF_NODE.has(name) || (logsIn && name === "sasl.mechanism.controller.protocol");
+}
+
+/** HTTPS requests certificates only by a property with its prefix. It maps no principals, and opens no connections. */
+function isReadByHttps(name: string): boolean {
+  const key = name.replace(HTTPS_PREFIX, "");
+  if (key === "ssl.client.auth") return key !== name;
+  return OF_TLS.has(key) && !/^ssl\.(principal|endpoint)\./.test(key);
+}
+
+/** A name without a prefix applies to each listener that has no value with its own prefix. */
+function isReadByListener(
+  name: string,
+  listeners: readonly Listener[],
+  properties: Properties,
+): boolean {
+  const listenerNames = listeners.map((one) => one.name);
+  const { listener, mechanism, key } = splitProperty(name, listenerNames);
+  const addressed = listeners.filter((one) =>
+    listener === null ? !properties.has(listenerPrefix(one.name) + name) : one.name === listener,
+  );
+  const isOwnClass = listener !== null && CLASS_PROPERTIES.has(key);
+  const isOfSasl = (mechanism === null ? OF_SASL : OF_MECHANISM).has(key);
+  const isOfTls = mechanism === null && OF_TLS.has(key);
+  return addressed.some(
+    ({ securityProtocol }) =>
+      isOwnClass ||
+      (isOfSasl && usesSasl(securityProtocol)) ||
+      (isOfTls && usesTls(securityProtocol)),
+  );
+}

@@ -1,0 +1,419 @@
+/**
+ * The Raft log together with the metadata state: an append also applies the records to the state, and a truncation also
+ * reverts them. Raft does not depend on the state, nor the state on Raft. When an event appends more than its work budget
+ * allows to apply, the state trails the log and catches up in later events. A state that ends before the start of the log is
+ * rebuilt from the snapshot at that offset.
+ */
+
+import { AssertionError, present } from "../../../base/assert.ts";
+import { DamageError } from "../../../base/damage-error.ts";
+import { MalformedError, NewerFormatError } from "../../../base/malformed-error.ts";
+import type { Steps } from "../../../base/steps.ts";
+import { WorkBudget, WorkCost } from "../../../base/work-budget.ts";
+import { decodeRecord, type MetadataRecord } from "../../../protocol/metadata-record.ts";
+import { type Batch, readBatches, readRecords } from "../../../protocol/record-batch.ts";
+import type { ApplyFailure, EpochEnd, RaftLog, StoredLog } from "../../../raft/storage/raft-log.ts";
+import type { Snapshot } from "../../../raft/storage/snapshot-store.ts";
+import type { Snapshots } from "../../../raft/storage/snapshots.ts";
+import { applyingSteps } from "../../../state/metadata-writer.ts";
+import {
+  NO_NODE_CONFIG,
+  type NodeConfig,
+  type RowGroup,
+} from "../../../state/model/metadata-view.ts";
+import { assignsReplicas, changedRowGroup } from "../../../state/record-effects.ts";
+import { loadingSnapshot } from "../../../state/snapshots/load-snapshot.ts";
+import { ClusterCounter } from "../../../state/table/cluster-counter.ts";
+import { MetadataReader } from "../../../state/table/metadata-reader.ts";
+import type { VersionedStore } from "../../../state/table/versioned-store.ts";
+import { ViewCaches } from "../../../state/table/view-caches.ts";
+import { BrokerChanges } from "./broker-changes.ts";
+import { SpanningTransactions } from "./spanning-transactions.ts";
+
+/** The size of one read when records are applied that are no longer in memory. */
+const READ_BYTES = 65_536;
+/** Appended batches that are kept in memory until they are applied; further ones are read from the log again. */
+const MAX_WAITING = 256;
+
+/** A state that lacks more records after a start counts as being rebuilt. A full buffer has fewer. */
+const MAX_REPLAYED = 150_000;
+
+/** Decoding a record costs less than applying it. */
+const DECODED_PER_STEP = 4;
+
+/** A view of the metadata state at one offset, valid until the log is truncated. */
+export interface LogView {
+  readonly reader: MetadataReader;
+  readonly caches: ViewCaches;
+  readonly truncations: number;
+}
+
+/** A batch that is being applied. */
+interface Application {
+  readonly lastOffset: number;
+  readonly steps: Steps<void>;
+}
+
+interface ApplyingLogOptions {
+  readonly node?: NodeConfig;
+  /** Required unless the log always starts at offset 0. */
+  readonly snapshots?: Snapshots;
+  /** Unlimited by default. */
+  readonly budget?: WorkBudget;
+  /** Whether a metadata transaction may end in a later batch. Only Apache's controllers write such a log. */
+  readonly hasSpanningTransactions?: boolean;
+}
+
+export class ApplyingLog implements RaftLog {
+  readonly #log: StoredLog;
+  readonly #store: VersionedStore;
+  readonly #node: NodeConfig;
+  readonly #budget: WorkBudget;
+  readonly #snapshots: Snapshots | undefined;
+  readonly #transactions: SpanningTransactions | null;
+  counter: ClusterCounter;
+  /** Called before a snapshot replaces the log and the state, while both can still be read. */
+  beforeReset: (() => void) | null = null;
+  /** The counter gets the changes of batches from here on: those that are appended after this object was created. */
+  #firstCountedOffset: number;
+  /** Appended batches that are not applied, from `#appliedEndOffset` on; there may be more in the log. */
+  #waiting: Batch[] = [];
+  #application: Application | null = null;
+  #appliedEndOffset: number;
+  #applyFailure: ApplyFailure | null = null;
+  /** The last offset of the newest batch that changed a group of rows. */
+  readonly #changeOffsets = new Map<RowGroup, number>();
+  readonly #brokerChanges = new BrokerChanges();
+  /** Batches up to this offset have not been inspected: they precede the start, or are part of a snapshot. */
+  #uninspectedOffset: number;
+  #assignmentEndOffset: number;
+  #isRebuilding: boolean;
+  #changes = 0;
+  #truncations = 0;
+
+  constructor(
+    log: StoredLog,
+    store: VersionedStore,
+    {
+      node = NO_NODE_CONFIG,
+      snapshots,
+      budget = new WorkBudget(Number.POSITIVE_INFINITY),
+      hasSpanningTransactions = false,
+    }: ApplyingLogOptions = {},
+  ) {
+    this.#log = log;
+    this.#store = store;
+    this.#node = node;
+    this.#budget = budget;
+    this.#transactions = hasSpanningTransactions ? new SpanningTransactions(log, budget) : null;
+    this.#uninspectedOffset = log.endOffset - 1;
+    this.#firstCountedOffset = log.endOffset;
+    this.counter = new ClusterCounter(log.endOffset);
+    this.#appliedEndOffset = store.replayFrom ?? log.endOffset;
+    this.#assignmentEndOffset = this.#appliedEndOffset;
+    this.#snapshots = snapshots;
+    // Without the snapshot this controller could neither rebuild its state nor serve a new replica (KAFKA-14240).
+    if (log.startOffset > 0) this.startSnapshot();
+    const missing = log.endOffset - this.#appliedEndOffset;
+    this.#isRebuilding = missing > (store.wasOutdated === true ? 0 : MAX_REPLAYED);
+    if (this.#appliedEndOffset < log.startOffset) this.#beginLoad();
+    if (!this.#isRebuilding) this.apply();
+  }
+
+  /** A view at `offset`, which must be applied. It reuses the rows that `earlier` has decoded, unless they may have changed. */
+  view(offset: number, earlier: LogView | null): LogView {
+    const truncations = this.#truncations;
+    const isLater = earlier?.truncations === truncations && earlier.reader.offset <= offset;
+    if (isLater && earlier.reader.offset === offset) return earlier;
+    const caches = isLater
+      ? earlier.caches.without((group) => this.changeOffset(group) > earlier.reader.offset)
+      : new ViewCaches();
+    const reader = new MetadataReader(this.#store, offset, caches, this.#node);
+    if (isLater && earlier.reader.offset >= this.#uninspectedOffset)
+      reader.takeBrokers(earlier.reader, (after) => this.#brokerChanges.idsAfter(after));
+    return { reader, caches, truncations };
+  }
+
+  /** The number of truncations and resets since the start. */
+  get truncations(): number {
+    return this.#truncations;
+  }
+
+  get startOffset(): number {
+    return this.#log.startOffset;
+  }
+
+  get startEpoch(): number {
+    return this.#log.startEpoch;
+  }
+
+  /** The lowest offset at which the state can be read. It is independent of the start of the log. */
+  get oldestOffset(): number {
+    return this.#store.oldestOffset;
+  }
+
+  /** True until a state that was discarded has caught up with the log. Meanwhile it must not be used. */
+  get isRebuilding(): boolean {
+    return this.#isRebuilding;
+  }
+
+  /** No applied record after this offset changes a row of the group. */
+  changeOffset(group: RowGroup): number {
+    return this.#changeOffsets.get(group) ?? this.#uninspectedOffset;
+  }
+
+  /** No record from here on assigns a replica to a broker. */
+  get assignmentEndOffset(): number {
+    return this.isApplied ? Math.min(this.#assignmentEndOffset, this.endOffset) : this.endOffset;
+  }
+
+  get endOffset(): number {
+    return this.#log.endOffset;
+  }
+
+  get storedEndOffset(): number {
+    return this.#log.storedEndOffset;
+  }
+
+  /** See `StoredLog.committedEndOffset`. */
+  get committedEndOffset(): number {
+    return this.#log.committedEndOffset;
+  }
+
+  get lastEpoch(): number {
+    return this.#log.lastEpoch;
+  }
+
+  /** End (exclusive) of the records that are applied to the state. Whole batches only. */
+  get appliedEndOffset(): number {
+    return this.#appliedEndOffset;
+  }
+
+  /** The same without a transaction that is partly applied. */
+  get readableEndOffset(): number {
+    return Math.min(this.#appliedEndOffset, this.#transactions?.openOffset ?? Infinity);
+  }
+
+  /** The number of changes of the state since the start: truncations, and applied batches with more than a NoOpRecord. */
+  get changes(): number {
+    return this.#changes;
+  }
+
+  /** False while appended records wait for a later event, because the budget was spent. */
+  get isApplied(): boolean {
+    return this.#appliedEndOffset === this.#log.endOffset;
+  }
+
+  /** The batch whose records do not fit the state. No further records are applied until it is truncated. */
+  get applyFailure(): ApplyFailure | null {
+    return this.#applyFailure;
+  }
+
+  /** True if the whole log is committed, and ends inside a metadata transaction. */
+  get hasOpenTransaction(): boolean {
+    return this.#transactions?.isWaiting === true && this.committedEndOffset === this.endOffset;
+  }
+
+  /** Whether `apply` has work. */
+  get hasWork(): boolean {
+    return !this.isApplied && this.#applyFailure === null && !this.#transactions?.isWaiting;
+  }
+
+  /** Appends a batch, and applies it if the budget of the event allows. */
+  append(batch: Batch): void {
+    this.#log.append(batch);
+    const waitingEndOffset = (this.#waiting.at(-1)?.lastOffset ?? this.#appliedEndOffset - 1) + 1;
+    const isNext = waitingEndOffset === batch.baseOffset && this.#waiting.length < MAX_WAITING;
+    if (isNext) this.#waiting.push(batch);
+    this.apply();
+  }
+
+  /** Applies appended records until the budget of the event is spent. */
+  apply(): void {
+    while (this.hasWork && !this.#budget.isSpent) this.#step();
+    if (this.isApplied || this.#transactions?.isWaiting) this.#isRebuilding = false;
+  }
+
+  /** Applies all appended records. Only for a few records on which the current event depends. */
+  applyAll(): void {
+    while (this.hasWork) this.#applyStep();
+    if (this.#applyFailure !== null) throw this.#applyFailure.error;
+  }
+
+  /** `highWatermark` is -1 while unknown. */
+  onCommit(highWatermark: number): void {
+    this.#log.onCommit(highWatermark);
+    if (this.#appliedEndOffset < this.#log.startOffset) return;
+    this.counter.onCommit(Math.min(highWatermark, this.readableEndOffset));
+    // A rebuild precedes the first high watermark. Without the stored one, its rows would pile up to one write that can fill the database.
+    this.#store.onCommit?.(Math.min(this.committedEndOffset, this.readableEndOffset));
+  }
+
+  flush(): void {
+    this.#log.flush();
+  }
+
+  /**
+   * 0 when the state should flush its write-behind rows: that is done between two events, so that no response waits for it.
+   */
+  nextDeadlineMs(): number {
+    return this.#store.isWriteDue === true ? 0 : this.counter.nextDeadlineMs();
+  }
+
+  onDeadline(nowMs: number): void {
+    this.counter.onDeadline(nowMs);
+    // After a crash during a write, the store passes over its whole table. That would double the time of the replay.
+    const isReplaying = this.hasWork && this.#appliedEndOffset < this.#firstCountedOffset;
+    if (!isReplaying || this.#isRebuilding) this.#store.writeDue?.();
+  }
+
+  get loadedBytes(): number {
+    return this.#log.loadedBytes ?? 0;
+  }
+
+  read(fromOffset: number, maxBytes: number, endOffset: number): Uint8Array {
+    return this.#log.read(fromOffset, maxBytes, endOffset);
+  }
+
+  /** The batch that contains the offset, or null when the log does not contain it. */
+  batchAt(offset: number): Batch | null {
+    const { endOffset } = this.#log;
+    if (offset < this.#log.startOffset || offset >= endOffset) return null;
+    const [batch = null] = readBatches(this.#log.read(offset, 1, endOffset));
+    return batch;
+  }
+
+  truncate(endOffset: number): void {
+    this.#truncations += 1;
+    this.#changes += 1;
+    this.#log.truncate(endOffset);
+    this.#store.truncate(endOffset);
+    this.#appliedEndOffset = Math.min(this.#appliedEndOffset, endOffset);
+    this.#firstCountedOffset = Math.min(this.#firstCountedOffset, endOffset);
+    this.#waiting = this.#waiting.filter(({ lastOffset }) => lastOffset < endOffset);
+    if ((this.#application?.lastOffset ?? -1) >= endOffset) this.#application = null;
+    if (this.#application === null) this.#transactions?.onAbandoned();
+    if ((this.#applyFailure?.baseOffset ?? -1) >= endOffset) this.#applyFailure = null;
+    this.counter.onTruncate(endOffset);
+    if (this.isApplied) this.#isRebuilding = false;
+  }
+
+  reset(start: EpochEnd): void {
+    this.beforeReset?.();
+    this.#log.reset(start);
+    this.#waiting = [];
+    this.#applyFailure = null;
+    this.#firstCountedOffset = start.endOffset;
+    this.counter = new ClusterCounter(start.endOffset);
+    this.#beginLoad();
+  }
+
+  epochAt(offset: number): number {
+    return this.#log.epochAt(offset);
+  }
+
+  endOffsetForEpoch(epoch: number): { epoch: number; endOffset: number } {
+    return this.#log.endOffsetForEpoch(epoch);
+  }
+
+  controlBatches(beforeOffset: number): Iterable<Batch> {
+    return this.#log.controlBatches(beforeOffset);
+  }
+
+  /** The snapshot at which the log starts. `startOffset` must not be 0. Throws DamageError if it is missing. */
+  startSnapshot(): Snapshot {
+    const { startOffset: endOffset, startEpoch: epoch } = this.#log;
+    const snapshot = this.#snapshots?.find({ endOffset, epoch }) ?? null;
+    if (snapshot !== null) return snapshot;
+    throw new DamageError("snapshot", `snapshot ${endOffset}-${epoch} is missing`);
+  }
+
+  /** The first batch of `startSnapshot`, which has the voters. */
+  startSnapshotHeader(): Batch | null {
+    const [header = null] = this.#snapshots?.batches(this.startSnapshot()) ?? [];
+    return header;
+  }
+
+  #beginLoad(): void {
+    const snapshot = this.startSnapshot();
+    const { endOffset } = snapshot;
+    const steps = loadingSnapshot(this.#store, this.#snapshots?.batches(snapshot) ?? [], endOffset);
+    this.#application = { lastOffset: endOffset - 1, steps: this.#loading(steps, snapshot) };
+    this.#appliedEndOffset = 0;
+    this.#transactions?.onSnapshot();
+    this.#isRebuilding = true;
+    this.#truncations += 1;
+    this.#changes += 1;
+  }
+
+  *#loading(steps: Steps<void>, { endOffset, epoch }: EpochEnd): Steps<void> {
+    try {
+      yield* steps;
+    } catch (error) {
+      if (!(error instanceof NewerFormatError)) throw error;
+      this.#applyFailure = { baseOffset: endOffset - 1, epoch, error };
+      return;
+    }
+    this.#appliedEndOffset = endOffset;
+    this.#assignmentEndOffset = endOffset;
+    this.#changeOffsets.clear();
+    this.#uninspectedOffset = endOffset - 1;
+  }
+
+  #step(): void {
+    if (this.#application === null && this.#store.isFull === true) this.#store.writeDue?.();
+    else this.#applyStep();
+  }
+
+  #applyStep(): void {
+    this.#budget.spend(WorkCost.RECORD);
+    this.#application ??= this.#begin();
+    if (this.#application.steps.next().done === true) this.#application = null;
+  }
+
+  /** Starts to apply the first batch that is not applied. */
+  #begin(): Application {
+    if (this.#waiting.length === 0) this.#waiting = this.#readWaiting();
+    const batch = present(this.#waiting[0], "a batch is not applied");
+    return { lastOffset: batch.lastOffset, steps: this.#trying(batch) };
+  }
+
+  *#trying(batch: Batch): Steps<void> {
+    try {
+      yield* this.#applying(batch);
+    } catch (error) {
+      if (!(error instanceof AssertionError || error instanceof MalformedError)) throw error;
+      this.#applyFailure = { baseOffset: batch.baseOffset, epoch: batch.leaderEpoch, error };
+    }
+  }
+
+  *#applying(batch: Batch): Steps<void> {
+    const { lastOffset } = batch;
+    let records: MetadataRecord[] = [];
+    for (const { value } of batch.control ? [] : readRecords(batch)) {
+      if (records.push(decodeRecord(value)) % DECODED_PER_STEP === 0) yield;
+    }
+    if (this.#transactions !== null) records = yield* this.#transactions.resolving(batch, records);
+    const counts = yield* applyingSteps(this.#store, { lastOffset, records });
+    this.#transactions?.onApplied();
+    this.#appliedEndOffset = lastOffset + 1;
+    this.#waiting.shift();
+    for (const group of records.map(changedRowGroup)) {
+      if (group !== null) this.#changeOffsets.set(group, lastOffset);
+    }
+    this.#brokerChanges.add(records, lastOffset);
+    if (records.some(assignsReplicas)) this.#assignmentEndOffset = lastOffset + 1;
+    if (records.some((record) => record.type === "removeTopic" || assignsReplicas(record)))
+      this.#changeOffsets.set("assignments", lastOffset);
+    if (records.some(({ type }) => type !== "noOp")) this.#changes += 1;
+    if (lastOffset >= this.#firstCountedOffset) this.counter.onBatch(lastOffset, counts);
+  }
+
+  /** Reads the next batches that are not applied: after a restart, or when many were appended at once. */
+  #readWaiting(): Batch[] {
+    const bytes = this.#log.read(this.#appliedEndOffset, READ_BYTES, this.#log.endOffset);
+    this.#budget.spend((WorkCost.LOG_KILOBYTE * bytes.length) / 1024);
+    const batches = [...readBatches(bytes)];
+    return batches.filter(({ lastOffset }) => lastOffset >= this.#appliedEndOffset);
+  }
+}

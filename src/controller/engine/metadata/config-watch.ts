@@ -1,0 +1,53 @@
+/**
+ * Logs the dynamic configs that this controller ignores, although Apache would apply them: once after a start, and when one changes.
+ * They cannot be refused if they also serve brokers, or are already in the log.
+ */
+
+import { ignoredConfigs } from "../../../state/configs/controller-configs.ts";
+import type { Settings } from "../../config/settings.ts";
+import type { EventLog } from "../reporting/event-log.ts";
+import type { LocalMetadata } from "./local-metadata.ts";
+
+interface ConfigWatchParts {
+  readonly settings: Settings;
+  readonly metadata: LocalMetadata;
+  readonly leadership: { readonly isActive: boolean };
+  readonly events: EventLog;
+}
+
+export class ConfigWatch {
+  readonly #parts: ConfigWatchParts;
+  /** The offset of the last change that was examined. */
+  #checkedOffset: number | null = null;
+  /** The values that were logged, by resource and name. */
+  #logged: ReadonlyMap<string, string> = new Map();
+
+  constructor(parts: ConfigWatchParts) {
+    this.#parts = parts;
+  }
+
+  endBatch(nowMs: number): void {
+    const { settings, metadata, leadership, events } = this.#parts;
+    const offset = metadata.log.changeOffset("other-configs");
+    if (offset === this.#checkedOffset || settings.document.isFollower) return;
+    // A controller that catches up passes values that were deleted long ago.
+    const isCurrent = leadership.isActive || metadata.isCaughtUp(nowMs);
+    if (!isCurrent || metadata.committedEndOffset <= Math.max(offset, 0)) return;
+    this.#checkedOffset = offset;
+    const { listenerName, listeners } = settings.membership;
+    const listenerNames = [listenerName, ...listeners.map(({ name }) => name)];
+    const ignored = ["", String(settings.controllerId)].flatMap((resourceName) =>
+      ignoredConfigs(metadata.committedView(), resourceName, listenerNames),
+    );
+    const logged = new Map<string, string>();
+    for (const { resourceName, name, value, alternative } of ignored) {
+      const scope = resourceName === "" ? "of all brokers" : `of node ${resourceName}`;
+      const subject = `${name} ${scope}`;
+      logged.set(subject, value);
+      if (this.#logged.get(subject) === value) continue;
+      const reason = `Controller ${settings.controllerId} ignores the dynamic config ${subject}. ${alternative}`;
+      events.add("configuration-warning", { config: name, reason });
+    }
+    this.#logged = logged;
+  }
+}

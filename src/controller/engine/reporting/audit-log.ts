@@ -1,0 +1,86 @@
+/**
+ * The audit log: one line for each change that a client requests, with its principal and outcome, written with
+ * the response. It has the names of resources, but no bodies, values or secrets.
+ */
+
+import type { OffsetAndEpoch } from "../../call-data/offset-and-epoch.ts";
+import { clipped, EventLines, type LogFields } from "./event-lines.ts";
+
+export interface AuditedRequest {
+  /** Only for HTTP requests. */
+  readonly requestId?: string;
+  /** Only for Kafka requests. */
+  readonly clientId?: string;
+  /** Empty for a request without valid credentials. */
+  readonly principal: string;
+  readonly host: string;
+  /** The connection that has sent the Envelope or relayed the HTTP request, which can name any principal and host. */
+  readonly forwardedBy?: { readonly principal: string; readonly host: string } | null;
+  /** For example "CreateTopics". */
+  readonly request: string;
+  /** The resources that the request changes, for example "Topic:orders". */
+  readonly resources: readonly string[];
+}
+
+interface AuditLine {
+  readonly request: AuditedRequest;
+  /** "changed", "unchanged", "denied", "replayed", "unauthenticated", or the error. */
+  readonly outcome: string;
+  /** True for an error after which the change can still be committed. */
+  readonly mayHaveChanged?: boolean;
+  /** The offset and epoch of the response. */
+  readonly at: OffsetAndEpoch;
+  /** The resources of a line that continues another one; `end` is exclusive. */
+  readonly range?: { readonly start: number; readonly end: number };
+}
+
+const MAX_PER_EVENT = 1000;
+const MAX_RESOURCES = 10;
+/** As much as ten clipped names, so that a continuation is no longer than a first line. */
+const MAX_CONTINUED_CHARACTERS = 3040;
+
+export class AuditLog extends EventLines<AuditLine> {
+  constructor() {
+    super(MAX_PER_EVENT, fieldsOf);
+  }
+
+  /** Never omits a change or one of its resources: a client could hide them among refused ones. */
+  override add(line: AuditLine): void {
+    const isChange = line.outcome === "changed" || line.mayHaveChanged === true;
+    super.add(line, isChange);
+    const { resources } = line.request;
+    for (let start = MAX_RESOURCES; isChange && start < resources.length; ) {
+      const end = endOfLine(resources, start);
+      super.add({ ...line, range: { start, end } }, true);
+      start = end;
+    }
+  }
+}
+
+function endOfLine(resources: readonly string[], start: number): number {
+  let end = start;
+  for (let characters = 0; end < resources.length; end++) {
+    characters += clipped(resources[end] ?? "").length + 1;
+    if (characters > MAX_CONTINUED_CHARACTERS) break;
+  }
+  return end;
+}
+
+function fieldsOf({ request: audited, outcome, at, range }: AuditLine): LogFields {
+  const { requestId, clientId, principal, host, request, resources, forwardedBy } = audited;
+  return {
+    principal: clipped(principal),
+    host: clipped(host),
+    request,
+    resources: resources.slice(range?.start ?? 0, range?.end ?? MAX_RESOURCES).map(clipped),
+    resourceCount: resources.length,
+    outcome,
+    offset: at.offset,
+    epoch: at.epoch,
+    requestId: requestId && clipped(requestId),
+    clientId: clientId && clipped(clientId),
+    resourceIndex: range?.start,
+    brokerPrincipal: forwardedBy ? clipped(forwardedBy.principal) : undefined,
+    brokerHost: forwardedBy ? clipped(forwardedBy.host) : undefined,
+  };
+}

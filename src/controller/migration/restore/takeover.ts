@@ -1,0 +1,61 @@
+/** How new voters continue the log of another quorum, so that running brokers follow them. */
+
+import { present } from "../../../base/assert.ts";
+import { encodeControlRecord } from "../../../protocol/control-record.ts";
+import { encodeRecord, type NewRecord } from "../../../protocol/metadata-record.ts";
+import { type Batch, encodeBatch, readBatch } from "../../../protocol/record-batch.ts";
+import { voterSetRecords } from "../../../raft/leading.ts";
+import { KRAFT_VERSION } from "../../../state/features/features.ts";
+import type { FormatDocument } from "../../call-data/format-document.ts";
+import type { RestoreOrigin } from "../../call-data/restore.ts";
+import { votersOf } from "../../config/membership.ts";
+
+/** The highest epoch that can be taken over. It leaves room for a hundred million elections. */
+export const MAX_SOURCE_EPOCH = 2_000_000_000;
+/** An import or an export skips at least this many epochs. */
+export const EPOCH_MARGIN = 1000;
+const CLOCK_START_MS = 1_767_225_600_000;
+export const MS_PER_EPOCH = 1000;
+
+/**
+ * A broker that truncates its log does not read voter records at the offsets that it has truncated. This many records precede
+ * the new voters, more than the uncommitted tail of a broker has.
+ */
+const PADDING_RECORDS = 1000;
+/** The padding, KRaftVersion and KRaftVoters. */
+export const TAKEOVER_RECORDS = PADDING_RECORDS + 2;
+
+/** One epoch for each second since the start of 2026. It reaches `MAX_SOURCE_EPOCH` in 2089. */
+export function epochByClock(timeMs: number): number {
+  return Math.max(Math.floor((timeMs - CLOCK_START_MS) / MS_PER_EPOCH), 0);
+}
+
+/**
+ * The first epoch of voters that continue a log without renumbering it. The source knows nothing of an earlier attempt, so a
+ * margin alone would reuse the epochs of that attempt for other records.
+ */
+export function takeoverEpoch(highestEpoch: number, nowMs: number): number {
+  return Math.max(highestEpoch + EPOCH_MARGIN, Math.min(epochByClock(nowMs), MAX_SOURCE_EPOCH));
+}
+
+/** The batches that follow the snapshot: `records`, padded with NoOpRecords, and then the new voters. */
+export function takeoverBatches(
+  { snapshotId, epoch, timestampMs }: Omit<RestoreOrigin, "restoreId">,
+  controllers: FormatDocument["controllers"],
+  records: readonly NewRecord[] = [],
+): Batch[] {
+  const padding = Array.from({ length: PADDING_RECORDS }, (_, index) => ({
+    key: null,
+    value: encodeRecord(records[index] ?? { type: "noOp", version: 0, data: {} }),
+  }));
+  const voters = votersOf(controllers);
+  const voterSet = voterSetRecords(voters, { min: 0, max: KRAFT_VERSION }).map(encodeControlRecord);
+  const { endOffset } = snapshotId;
+  return [
+    { baseOffset: endOffset, control: false, records: padding },
+    { baseOffset: endOffset + PADDING_RECORDS, control: true, records: voterSet },
+  ].map((batch) => {
+    const bytes = encodeBatch({ ...batch, leaderEpoch: epoch, timestampMs });
+    return present(readBatch(bytes), "an encoded batch is complete");
+  });
+}

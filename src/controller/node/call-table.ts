@@ -1,0 +1,79 @@
+/**
+ * The table of the calls that the gateway makes to a controller. The types of requests and replies, the schema of relayed calls
+ * and the dispatch follow from it. The reads of metadata have a table of their own, `requests/gateway-calls/reads/read-table.ts`.
+ */
+
+import * as v from "valibot";
+import { type InputOf, inputOfAny } from "../../limits/call-input.ts";
+import type { CallEntry } from "../requests/gateway-calls/call-entry.ts";
+import { writeCalls } from "../requests/gateway-calls/changes/api-changes.ts";
+import { brokerCalls } from "../requests/gateway-calls/changes/broker-calls.ts";
+import { tokenCalls } from "../requests/gateway-calls/changes/change-token.ts";
+import { operationCalls } from "../requests/gateway-calls/changes/operation-call.ts";
+import { policyCalls } from "../requests/gateway-calls/changes/policy-call.ts";
+import { transferCalls } from "../requests/gateway-calls/changes/transfer-call.ts";
+import { copyCalls } from "../requests/gateway-calls/inspection/copy-call.ts";
+import { memberCalls } from "../requests/gateway-calls/inspection/member-state.ts";
+import { snapshotCalls } from "../requests/gateway-calls/inspection/snapshot-calls.ts";
+import { verifyCalls } from "../requests/gateway-calls/inspection/verify-call.ts";
+import { readCalls } from "../requests/gateway-calls/reads/read-calls.ts";
+import type { ControllerParts } from "./controller-parts.ts";
+import { type CalledNode, nodeCalls } from "./node-calls.ts";
+
+const CALLS = {
+  ...nodeCalls,
+  ...memberCalls,
+  ...copyCalls,
+  ...readCalls,
+  ...snapshotCalls,
+  ...verifyCalls,
+  ...writeCalls,
+  ...tokenCalls,
+  ...operationCalls,
+  ...brokerCalls,
+  ...policyCalls,
+  ...transferCalls,
+} satisfies Record<
+  string,
+  { execute: (parts: CalledNode & ControllerParts, ...rest: never[]) => void }
+>;
+
+type Calls = typeof CALLS;
+export type CallKind = keyof Calls;
+export type CallInput<K extends CallKind> = InputOf<Calls[K]["input"]>;
+/** The replies to a call, with the failures. */
+export type CallReply<K extends CallKind> = Parameters<Parameters<Calls[K]["execute"]>[2]>[0];
+
+export type ApiRequest = { [K in CallKind]: { readonly kind: K } & CallInput<K> }[CallKind];
+export type ApiReply = { [K in CallKind]: CallReply<K> }[CallKind];
+
+export type AnyCallEntry = CallEntry<v.ObjectEntries, CalledNode | ControllerParts, ApiReply>;
+
+export function callEntryOf({ kind }: ApiRequest): AnyCallEntry {
+  return CALLS[kind] as unknown as AnyCallEntry;
+}
+
+/** Whether a request can append metadata records. */
+export function isChange(request: ApiRequest): boolean {
+  return callEntryOf(request).isChange === true;
+}
+
+/** How long a controller may hold a request until it has something to reply. */
+export function maxWaitMsOf(request: ApiRequest): number {
+  if (request.kind === "write") return request.watch?.maxWaitMs ?? 0;
+  return "maxWaitMs" in request ? request.maxWaitMs : 0;
+}
+
+/** The request with what is left of its wait. */
+export function afterWaiting(request: ApiRequest, waitedMs: number): ApiRequest {
+  const maxWaitMs = Math.floor(maxWaitMsOf(request) - waitedMs);
+  if (request.kind === "write" && request.watch !== undefined)
+    return { ...request, watch: { ...request.watch, maxWaitMs } };
+  return "maxWaitMs" in request ? { ...request, maxWaitMs } : request;
+}
+
+/** A request from the gateway of another process. The parser omits unknown fields, and can throw errors other than a ValiError. */
+export const RELAYED_REQUEST = v.pipe(
+  inputOfAny<ApiRequest>("kind", CALLS),
+  v.transform((request) => (callEntryOf(request).checkRelayed?.(request) ?? request) as ApiRequest),
+);

@@ -1,0 +1,218 @@
+/**
+ * Creates the parts of an open node and connects them. Each part declares which of the others it
+ * uses. This file is only wiring: `part-order.ts` says when the parts act.
+ */
+
+import type { Damage } from "../../base/damage-error.ts";
+import { Snapshots } from "../../raft/storage/snapshots.ts";
+import { ListenerChecks } from "../../state/brokers/listener-checks.ts";
+import { TokenHmacs } from "../../state/credentials/token-hmacs.ts";
+import type { NodeConfig } from "../../state/model/metadata-view.ts";
+import { CountedStore } from "../../state/table/counted-store.ts";
+import { ActiveController } from "../active/active-controller.ts";
+import { BrokerWatch } from "../active/broker-watch.ts";
+import { Leadership } from "../active/leadership.ts";
+import type { FormatDocument } from "../call-data/format-document.ts";
+import { membershipOf } from "../config/membership.ts";
+import type { Settings } from "../config/settings.ts";
+import { ApplyingLog } from "../engine/metadata/applying-log.ts";
+import { ConfigWatch } from "../engine/metadata/config-watch.ts";
+import { IdleRuns } from "../engine/metadata/idle-runs.ts";
+import { LocalMetadata } from "../engine/metadata/local-metadata.ts";
+import { AuditLog } from "../engine/reporting/audit-log.ts";
+import { DenialLog } from "../engine/reporting/denial-log.ts";
+import { Scheduler } from "../engine/scheduling/scheduler.ts";
+import { ApacheLeader } from "../migration/following/apache-leader.ts";
+import { Following } from "../migration/following/following.ts";
+import { ElectionHistory } from "../quorum/election-history.ts";
+import { isHosted } from "../quorum/hosted-quorum.ts";
+import { serveIdentity } from "../quorum/membership/identity-check.ts";
+import { OwnMembership } from "../quorum/membership/own-membership.ts";
+import { watchProperties } from "../quorum/peers/property-watch.ts";
+import { QuorumClock } from "../quorum/peers/quorum-clock.ts";
+import { RecordWatch } from "../repair/recovery/record-watch.ts";
+import { StorageWatch } from "../repair/recovery/storage-watch.ts";
+import { Verification } from "../repair/verification/verification.ts";
+import { ApiAuthentication } from "../requests/authorization/api-authentication.ts";
+import { Callers } from "../requests/authorization/callers.ts";
+import { RequestDispatcher } from "../requests/dispatch/request-dispatcher.ts";
+import { ApiReads } from "../requests/gateway-calls/reads/api-reads.ts";
+import { ReadSource } from "../requests/gateway-calls/reads/read-source.ts";
+import type { NodeStores } from "../storage/node-stores.ts";
+import { StorageTasks } from "../storage/storage-tasks.ts";
+import { createReplica, type ReplicaStart } from "./create-replica.ts";
+import type { NodeContext } from "./node-context.ts";
+
+/** The circumstances in which a node opens. */
+export interface Opening extends ReplicaStart {
+  /** Damage that is not repaired yet. */
+  readonly damage: Damage | null;
+}
+
+/** Only the node and tests depend on all parts. */
+export type ControllerParts = ReturnType<typeof createParts>;
+
+/** Can throw a DamageError. */
+export function createParts(
+  stores: NodeStores,
+  document: FormatDocument,
+  context: NodeContext,
+  opening: Opening,
+) {
+  const core = createCore(stores, settingsOf(document, context), context, opening);
+  const requests = createRequestParts(core);
+  const upkeep = createUpkeepParts(core, stores, opening);
+  return { ...core, ...requests, ...upkeep };
+}
+
+type Core = ReturnType<typeof createCore>;
+
+/** The log, the state, Raft and the active controller: all other parts build on these. */
+function createCore(
+  stores: NodeStores,
+  settings: Settings,
+  context: NodeContext,
+  opening: Opening,
+) {
+  const { controllerId, document, config } = settings;
+  const { budget, events, faults, peerMessages } = context;
+  const { apachePeers } = peerMessages;
+  const { nowMs } = opening;
+
+  const state = new CountedStore(stores.state, budget);
+  const snapshots = new Snapshots(stores.snapshots);
+  const node: NodeConfig = {
+    nodeId: controllerId,
+    properties: config.properties,
+    departures: () => leadership.active?.scope.sessions.departures,
+    kraftVersion: (): number => replica.kraftVersion,
+  };
+  const log: ApplyingLog = new ApplyingLog(stores.log, state, {
+    snapshots,
+    node,
+    budget,
+    hasSpanningTransactions: !isHosted(document),
+  });
+
+  const isFollower = document.isFollower === true;
+  const clock = new QuorumClock({ controllerId, faults, peerMessages, isFollower }, nowMs);
+  const { replica, guard } = createReplica(
+    { settings, stores, log, snapshots, clock },
+    context,
+    opening,
+  );
+  const metadata = new LocalMetadata(log, replica);
+  apachePeers.update({ settings, replica, metadata }, nowMs);
+  clock.setVoters(apachePeers.quorateVoters, nowMs);
+
+  const leadership: Leadership = new Leadership(
+    { replica, log, events },
+    (electedMs) => new ActiveController(core, electedMs),
+  );
+  const core = {
+    settings,
+    prng: context.prng,
+    budget,
+    memory: context.memory,
+    metrics: context.metrics,
+    events,
+    faults,
+    peerMessages,
+    apachePeers,
+    clones: context.clones,
+    state,
+    snapshots,
+    log,
+    clock,
+    replica,
+    guard,
+    metadata,
+    leadership,
+    scheduler: new Scheduler({ budget, log, leadership }, nowMs),
+    listenerChecks: listenerChecksOf(settings, context),
+    idleRuns: new IdleRuns(stores.log, budget, indexesIdleRuns(settings, opening)),
+    elections: new ElectionHistory(),
+    denials: new DenialLog(),
+    audit: new AuditLog(),
+  };
+  return core;
+}
+
+/** The parts that serve the requests of brokers and clients. */
+function createRequestParts(core: Core) {
+  const callers = new Callers(core);
+  const authentication = new ApiAuthentication({ ...core, callers });
+  const apacheLeader = new ApacheLeader(core);
+  const following = core.settings.document.isFollower ? new Following(core) : null;
+  const readSource = new ReadSource({ ...core, apacheLeader, following });
+  return {
+    callers,
+    authentication,
+    apacheLeader,
+    readSource,
+    dispatcher: new RequestDispatcher({ ...core, authentication }),
+    reads: new ApiReads({ ...core, authentication, readSource }),
+  };
+}
+
+/** The parts that keep the storage and the membership of this controller in order. */
+function createUpkeepParts(core: Core, stores: NodeStores, { damage, nowMs }: Opening) {
+  const { controllerId, config, document } = core.settings;
+  const verification = new Verification(
+    { ...core, controllerId, stores, intervalMs: config.verifyIntervalMs },
+    nowMs,
+  );
+  // The cleaner works on the stored log, but on the state and the snapshots that the others use.
+  const storageTasks = new StorageTasks(
+    {
+      ...core,
+      ...stores,
+      state: core.state,
+      snapshots: core.snapshots,
+      config: config.snapshots,
+      verification,
+    },
+    nowMs,
+  );
+  watchProperties(core);
+  serveIdentity(core);
+  return {
+    verification,
+    storageTasks,
+    storageWatch: new StorageWatch(core, damage, nowMs),
+    recordWatch: new RecordWatch({ ...core, storageTasks }),
+    brokerWatch: new BrokerWatch({ ...core, monitor: () => core.leadership.active?.brokers }),
+    configWatch: new ConfigWatch(core),
+    // `quorate follow` does not belong to the quorum.
+    ownMembership: document.isFollower ? null : new OwnMembership(core),
+  };
+}
+
+function settingsOf(document: FormatDocument, { controllerId, config }: NodeContext): Settings {
+  const secretKey = config.delegationTokenSecretKey;
+  return {
+    controllerId,
+    document,
+    config,
+    membership: membershipOf(controllerId, document, config.properties),
+    tokenHmacs: secretKey === null ? null : new TokenHmacs(secretKey),
+  };
+}
+
+/** `quorate follow` never becomes active, so it needs no checks. */
+function listenerChecksOf({ document, membership }: Settings, { checksListeners }: NodeContext) {
+  const advertisedHost = isHosted(document) ? "localhost" : (membership.endpoints[0]?.host ?? "");
+  return new ListenerChecks(checksListeners && !document.isFollower ? { advertisedHost } : null);
+}
+
+/**
+ * The index passes over the whole log after each start, which Cloudflare bills. On a machine the
+ * log can have periodic NoOpRecords whatever the property says: those of Apache's controllers, also
+ * after a migration.
+ */
+function indexesIdleRuns({ document, config }: Settings, { damage }: Opening): boolean {
+  const isPeriodic = !isHosted(document) || config.metadataMaxIdleIntervalMs > 0;
+  // A voter that has postponed its repair is needed for an election. Reading the damaged part would
+  // stop it again.
+  return isPeriodic && damage === null;
+}

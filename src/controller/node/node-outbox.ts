@@ -1,0 +1,71 @@
+/** Collects the effects of a batch of events, in order. */
+
+import type { AuditLog } from "../engine/reporting/audit-log.ts";
+import type { DenialLog } from "../engine/reporting/denial-log.ts";
+import type { EventLog } from "../engine/reporting/event-log.ts";
+import type { KafkaConnection } from "../requests/kafka/kafka-connection.ts";
+import type { EarlyReply, NodeEffect } from "./node-event.ts";
+
+export class NodeOutbox {
+  #effects: NodeEffect[] = [];
+  #beforeWrite: EarlyReply[] = [];
+  readonly #ready = new Set<KafkaConnection>();
+
+  push(effect: NodeEffect): void {
+    this.#effects.push(effect);
+  }
+
+  /** Moves the pending lines of all logs, and the changes of the quorum, to the effects. */
+  pushReports(
+    events: EventLog,
+    parts: { readonly denials: DenialLog; readonly audit: AuditLog } | null,
+    nowMs: number,
+  ): void {
+    for (const line of events.take()) this.push({ kind: "log", ...line });
+    for (const change of events.takeChanges()) this.push(change);
+    if (parts === null) return;
+    for (const fields of parts.denials.takeWithinRate(nowMs))
+      this.push({ kind: "log", event: "authorization-denied", fields });
+    for (const fields of parts.audit.take()) this.push({ kind: "log", event: "audit", fields });
+  }
+
+  /** Adds a reply that may be sent before the writes of this event are made (see `SendOrder`). */
+  pushBeforeWrite(reply: EarlyReply): void {
+    this.#beforeWrite.push(reply);
+  }
+
+  /** Removes and returns the replies that may be sent before the writes of this event are made. */
+  takeBeforeWrite(): readonly EarlyReply[] {
+    if (this.#beforeWrite.length === 0) return this.#beforeWrite;
+    const replies = this.#beforeWrite;
+    this.#beforeWrite = [];
+    return replies;
+  }
+
+  /** Marks a connection that has responses to send. */
+  markReady(connection: KafkaConnection): void {
+    this.#ready.add(connection);
+  }
+
+  remove(connection: KafkaConnection): void {
+    this.#ready.delete(connection);
+  }
+
+  /**
+   * Removes and returns all effects, with one write for each connection that has responses. The writes come first, because
+   * clients wait for them and a call to another process takes longer.
+   */
+  take(): NodeEffect[] {
+    const writes: NodeEffect[] = [];
+    for (const connection of this.#ready) {
+      const bytes = connection.takeReady();
+      if (bytes !== null) {
+        writes.push({ kind: "write", connectionId: connection.connectionId, bytes });
+      }
+    }
+    if (this.#ready.size > 0) this.#ready.clear();
+    const effects = writes.length > 0 ? [...writes, ...this.#effects] : this.#effects;
+    this.#effects = [];
+    return effects;
+  }
+}

@@ -1,0 +1,96 @@
+/**
+ * Receives the snapshot from which an unformatted controller is restored. The snapshot stays unfinished until the transaction
+ * that formats the controller, so an interrupted restore leaves an empty controller.
+ */
+
+import { attempt, MalformedError } from "../../base/malformed-error.ts";
+import { NO_ELECTION } from "../../raft/storage/election-store.ts";
+import { Snapshots } from "../../raft/storage/snapshots.ts";
+import { firstTokenRecord } from "../active/activation.ts";
+import type { ApiFailure } from "../call-data/api.ts";
+import type { FormatDocument } from "../call-data/format-document.ts";
+import type { SnapshotPart } from "../call-data/restore.ts";
+import { takeoverBatches } from "../migration/restore/takeover.ts";
+import type { NodeStores } from "../storage/node-stores.ts";
+import { refused } from "./formatting.ts";
+
+interface Upload {
+  readonly key: string;
+  readonly writer: ReturnType<Snapshots["begin"]>;
+  sizeBytes: number;
+}
+
+const MISSING_PARTS = "Parts of the snapshot are missing. Upload it again from position 0.";
+
+export interface Uploaded {
+  readonly kind: "uploaded";
+  readonly sizeBytes: number;
+}
+
+export class SnapshotUpload {
+  readonly #stores: NodeStores;
+  #upload: Upload | null = null;
+
+  constructor(stores: NodeStores) {
+    this.#stores = stores;
+  }
+
+  /** Stores a part, except for bytes that it has already. The first part of another snapshot replaces the current upload. */
+  append(part: SnapshotPart, nowMs: number): Uploaded | ApiFailure {
+    if (this.#stores.formats.load() !== null) return refused("The controller is formatted.");
+    const key = keyOf(part);
+    if (this.#upload?.key !== key && part.position === 0) {
+      this.#discard();
+      const snapshots = new Snapshots(this.#stores.snapshots);
+      const writer = snapshots.begin(part.snapshotId, "restored", nowMs);
+      this.#upload = { key, writer, sizeBytes: 0 };
+    }
+    const upload = this.#upload;
+    if (upload?.key !== key || part.position > upload.sizeBytes) return refused(MISSING_PARTS);
+    const bytes = part.bytes.subarray(upload.sizeBytes - part.position);
+    const problem = this.#write(() => upload.writer.append(bytes));
+    if (problem !== null) return refused(problem);
+    upload.sizeBytes += bytes.length;
+    return { kind: "uploaded", sizeBytes: upload.sizeBytes };
+  }
+
+  /**
+   * Ends the upload, in the transaction that stores `document`. With `usesUpload` the log starts at the snapshot; otherwise the
+   * snapshot is deleted. Returns the reason why the controller cannot be formatted, or null.
+   */
+  end(document: FormatDocument, usesUpload: boolean): string | null {
+    const { restore, accessToken, controllers } = document;
+    if (restore === undefined || !usesUpload) {
+      this.#discard();
+      return null;
+    }
+    const upload = this.#upload;
+    if (upload?.key !== keyOf(restore)) return MISSING_PARTS;
+    const problem = this.#write(() => upload.writer.finish());
+    if (problem !== null) return problem;
+    this.#upload = null;
+    const { log, elections } = this.#stores;
+    const tokens = accessToken === null ? [] : [firstTokenRecord(accessToken, restore.timestampMs)];
+    log.reset(restore.snapshotId);
+    for (const batch of takeoverBatches(restore, controllers, tokens)) log.append(batch);
+    log.flush();
+    elections.save({ ...NO_ELECTION, leaderEpoch: restore.epoch });
+    return null;
+  }
+
+  #write(step: () => unknown): string | null {
+    const result = attempt(step);
+    if (!(result instanceof MalformedError)) return null;
+    this.#discard();
+    return `Invalid snapshot: ${result.message}.`;
+  }
+
+  #discard(): void {
+    this.#upload?.writer.abort();
+    this.#upload = null;
+  }
+}
+
+function keyOf({ restoreId, snapshotId }: Pick<SnapshotPart, "restoreId" | "snapshotId">): string {
+  return `${restoreId} ${snapshotId.endOffset} ${snapshotId.epoch}`;
+}

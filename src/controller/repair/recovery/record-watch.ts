@@ -1,0 +1,74 @@
+/** Reacts to records that cannot be applied or committed. Either this controller's state or the leader's may be wrong, or this build too old. */
+
+import { DamageError } from "../../../base/damage-error.ts";
+import { NewerFormatError } from "../../../base/malformed-error.ts";
+import type { Replica } from "../../../raft/replica.ts";
+import type { RepairStatus, RoleStatus } from "../../../raft/replica-views.ts";
+import type { LocalMetadata } from "../../engine/metadata/local-metadata.ts";
+import type { Faults } from "../../engine/reporting/faults.ts";
+
+interface RecordWatchParts {
+  readonly replica: RoleStatus & RepairStatus & Pick<Replica, "resign">;
+  readonly metadata: LocalMetadata;
+  readonly faults: Faults;
+  readonly storageTasks: { verifySoon(): void };
+}
+
+export class RecordWatch {
+  readonly #parts: RecordWatchParts;
+
+  constructor(parts: RecordWatchParts) {
+    this.#parts = parts;
+  }
+
+  /** To be called after each event, before its effects leave. */
+  settle(nowMs: number): void {
+    const { replica, metadata, faults } = this.#parts;
+    const { rejection, stalledOffset } = replica;
+    const { applyFailure: failure, startOffset, storedEndOffset } = metadata.log;
+    // The abort discards a record of this leader, so one bad decision does not stop the controller for good.
+    if (failure !== null && replica.isLeader && failure.baseOffset >= storedEndOffset)
+      throw failure.error;
+
+    const unapplied = failure ?? rejection;
+    if (unapplied?.error instanceof NewerFormatError) {
+      const { baseOffset, error } = unapplied;
+      const place =
+        baseOffset < startOffset
+          ? `snapshot ${baseOffset + 1}`
+          : `the batch at offset ${baseOffset}`;
+      faults.raise("build-outdated", `cannot apply ${place}: ${error.message}`, nowMs);
+      faults.clear("record-rejected", nowMs);
+    } else {
+      faults.clear("build-outdated", nowMs);
+      this.#reportMisfit(nowMs);
+    }
+    if (failure !== null) replica.resign(nowMs);
+
+    if (stalledOffset === null) faults.clear("commit-stalled", nowMs);
+    else this.#suspect("commit-stalled", `no majority accepts offset ${stalledOffset}`, nowMs);
+  }
+
+  /** Throws a DamageError to rebuild the state, once. */
+  #reportMisfit(nowMs: number): void {
+    const { replica, metadata, faults } = this.#parts;
+    const { rejection } = replica;
+    const failure = metadata.log.applyFailure;
+    if (failure !== null) {
+      const detail = `cannot apply the batch at offset ${failure.baseOffset}: ${failure.error.message}`;
+      if (!faults.wasRaised("state-damaged")) throw new DamageError("state", detail);
+      this.#suspect("record-rejected", `${detail} (also after a rebuild of the state)`, nowMs);
+    } else if (rejection !== null) {
+      const { leaderId, baseOffset, error } = rejection;
+      const detail = `cannot apply the batch at offset ${baseOffset} of controller ${leaderId}: ${error.message}`;
+      this.#suspect("record-rejected", detail, nowMs);
+    } else faults.clear("record-rejected", nowMs);
+  }
+
+  #suspect(name: "record-rejected" | "commit-stalled", detail: string, nowMs: number): void {
+    const { faults, storageTasks } = this.#parts;
+    if (faults.has(name)) return;
+    faults.raise(name, detail, nowMs);
+    storageTasks.verifySoon();
+  }
+}

@@ -1,0 +1,119 @@
+/** The identity of a recovering controller, and the controllers that it asks. It learns both from its remains and from reports. */
+
+import { PeerEndpoints } from "../../../raft/membership/peer-endpoints.ts";
+import type { Endpoint, Voter } from "../../../raft/membership/voter-set.ts";
+import { compareEnds } from "../../../raft/storage/raft-log.ts";
+import type { FormatDocument } from "../../call-data/format-document.ts";
+import { membershipOf } from "../../config/membership.ts";
+import type { Properties } from "../../config/properties/listeners.ts";
+import { documentOfVoter } from "../../quorum/hosted-quorum.ts";
+import { intactLeader, type Remains, type Self } from "./recovery-rules.ts";
+import type { VoterReport } from "./voter-reports.ts";
+
+/** What follows from the format document. */
+export interface Identity {
+  readonly document: FormatDocument;
+  readonly self: Self;
+  readonly endpoints: PeerEndpoints;
+  readonly bootstrapVoters: readonly Voter[];
+}
+
+export class RecoveryPeers {
+  readonly #controllerId: number;
+  readonly #properties: Properties;
+  #identity: Identity | null = null;
+  #voters: readonly Voter[] = [];
+  #ids: readonly number[] = [];
+  #revision = 0;
+
+  constructor(controllerId: number, properties: Properties, { document, voters = [] }: Remains) {
+    this.#controllerId = controllerId;
+    this.#properties = properties;
+    if (document !== null) this.#setDocument(document);
+    if (voters.length > 0) this.#setVoters(voters, { isOfLeader: false });
+  }
+
+  /** Null while the format document is lost. */
+  get identity(): Identity | null {
+    return this.#identity;
+  }
+
+  /** The stored or the bootstrap voters, until another controller has reported those of its log. */
+  get voters(): readonly Voter[] {
+    return this.#voters;
+  }
+
+  /** The other voters and further bootstrap servers. Without a document the leader that has announced itself. */
+  get ids(): readonly number[] {
+    return this.#ids;
+  }
+
+  /** Grows whenever `ids` is replaced. */
+  get revision(): number {
+    return this.#revision;
+  }
+
+  get areBootstrapVoters(): boolean {
+    return addressesOf(this.#identity?.bootstrapVoters ?? []) === addressesOf(this.#voters);
+  }
+
+  /** The endpoint of a voter or a bootstrap server; null if it is unknown. */
+  endpointOf(id: number): Endpoint | null {
+    return this.#identity?.endpoints.find(id, this.#voters) ?? null;
+  }
+
+  learnLeader(leaderId: number): void {
+    if (this.#identity === null) this.#setIds([leaderId]);
+    else if (!this.#ids.includes(leaderId)) this.#setIds([...this.#ids, leaderId]);
+  }
+
+  /** Only in a hosted quorum can a controller lose its document. Its identity is the one that it has among the voters. */
+  learnDocument([report]: readonly VoterReport[]): void {
+    if (this.#identity !== null || report === undefined) return;
+    const own = documentOfVoter(this.#controllerId, report.document, report.voters);
+    if (own != null) this.#setDocument(own);
+  }
+
+  /** The voters of the leader count. Those of the longest other log serve to find the leader. */
+  learnVoters(reports: readonly VoterReport[], isRoundComplete: boolean): void {
+    const leader = intactLeader(reports);
+    const [longest] = reports.toSorted((a, b) => compareEnds(b.logEnd, a.logEnd));
+    const voters = (leader ?? longest)?.voters ?? [];
+    const isOfLeader = leader !== undefined;
+    // During a round the leader's report may still be missing.
+    if (!isOfLeader && !isRoundComplete) return;
+    this.#setVoters(voters.length > 0 ? voters : this.#voters, { isOfLeader });
+  }
+
+  #setDocument(document: FormatDocument): void {
+    const id = this.#controllerId;
+    const membership = membershipOf(id, document, this.#properties);
+    const endpoints = new PeerEndpoints(membership.listenerName, membership.bootstrapServers);
+    const { directoryId, bootstrapVoters } = membership;
+    const self = { id, directoryId, clusterId: document.clusterId };
+    this.#identity = { document, self, endpoints, bootstrapVoters };
+    this.#setVoters(bootstrapVoters, { isOfLeader: false });
+  }
+
+  /** Until a leader has reported, all voters may have been replaced, and the bootstrap servers are asked too. */
+  #setVoters(voters: readonly Voter[], { isOfLeader }: { readonly isOfLeader: boolean }): void {
+    this.#voters = voters;
+    const ids = [
+      ...voters.map(({ id }) => id).filter((id) => id !== this.#controllerId),
+      ...(isOfLeader ? [] : (this.#identity?.endpoints.bootstrapIdsBesides(voters) ?? [])),
+    ];
+    if (ids.join() !== this.#ids.join()) this.#setIds(ids);
+  }
+
+  #setIds(ids: readonly number[]): void {
+    this.#ids = ids;
+    this.#revision += 1;
+  }
+}
+
+function addressesOf(voters: readonly Voter[]): string {
+  return voters
+    .map(({ id, endpoints: [first] }) => `${id}@${first?.host}:${first?.port}`)
+    .sort()
+    .join();
+}

@@ -1,0 +1,243 @@
+/**
+ * The part of an open controller that deals with lost and damaged logs: it exchanges the ends of the logs after a start,
+ * recognizes an older copy of its storage, requests a postponed repair once it is possible, and ends the faults of a completed repair.
+ */
+
+import { type Damage, DamageError } from "../../../base/damage-error.ts";
+import { isPlausibleEpoch } from "../../../raft/epoch-limits.ts";
+import { PeerEndpoints } from "../../../raft/membership/peer-endpoints.ts";
+import type { Replica } from "../../../raft/replica.ts";
+import type {
+  LeaderHistory,
+  LeaderProgress,
+  RepairStatus,
+  RoleStatus,
+  VoterStatus,
+} from "../../../raft/replica-views.ts";
+import { compareEnds } from "../../../raft/storage/raft-log.ts";
+import type { Settings } from "../../config/settings.ts";
+import type { LocalMetadata } from "../../engine/metadata/local-metadata.ts";
+import type { Faults } from "../../engine/reporting/faults.ts";
+import type { CloneWatch } from "../../quorum/peers/clone-watch.ts";
+import type { PeerMessages } from "../../quorum/peers/peer-messages.ts";
+import { AcknowledgedOffsets, endOffsetOf } from "./acknowledged-offsets.ts";
+import { BLOCKED_AFTER_MS, recoverCommand } from "./recovery.ts";
+import { intactLeader } from "./recovery-rules.ts";
+import { ReportRounds, VOTER_REPORT, type VoterReport } from "./voter-reports.ts";
+
+const START_PAUSE_MS = 250;
+const REPAIR_PAUSE_MS = 1000;
+/** A damaged leader hands over only this often, because it may be elected again. */
+const HANDOVER_INTERVAL_MS = 10_000;
+/** The leader passes new acknowledged offsets on this often, so that they outlast it. */
+const SHARE_INTERVAL_MS = 5000;
+/** The faults that explain why a controller fetches its log again. */
+const REPAIR_FAULTS = [
+  "state-damaged",
+  "log-damaged",
+  "storage-lost",
+  "storage-copied",
+  "committed-records-lost",
+] as const;
+
+interface StorageWatchParts {
+  readonly settings: Settings;
+  readonly replica: RoleStatus &
+    VoterStatus &
+    LeaderProgress &
+    LeaderHistory &
+    RepairStatus &
+    Pick<Replica, "resign" | "endSoleWait" | "onVoterPosition">;
+  readonly metadata: LocalMetadata;
+  readonly faults: Faults;
+  readonly peerMessages: PeerMessages;
+  readonly clones: CloneWatch;
+}
+
+export class StorageWatch {
+  readonly #parts: StorageWatchParts;
+  readonly #rounds: ReportRounds;
+  /** Damage that could not be repaired, because no intact leader was available. */
+  readonly #damage: Damage | null;
+  readonly #acknowledged: AcknowledgedOffsets;
+  readonly #openedMs: number;
+  #sharedVersion = 0;
+  #nextShareMs: number;
+  #nextHandoverMs = 0;
+  #addedIds: readonly number[] = [];
+
+  constructor(parts: StorageWatchParts, damage: Damage | null, nowMs: number) {
+    this.#parts = parts;
+    this.#damage = damage;
+    this.#openedMs = nowMs;
+    this.#rounds = new ReportRounds(parts.peerMessages);
+    const { replica, faults, peerMessages, settings } = parts;
+    this.#acknowledged = new AcknowledgedOffsets(replica, settings.controllerId);
+    this.#nextShareMs = nowMs + SHARE_INTERVAL_MS;
+    if (replica.isRefetching && !REPAIR_FAULTS.some((name) => faults.has(name))) {
+      faults.raise("log-damaged", "the repair continues after a restart", nowMs);
+    }
+    const senderOf = ({ report }: { readonly report: VoterReport | null }) => report?.id ?? null;
+    peerMessages.serve(VOTER_REPORT, senderOf, ({ report }, receivedMs) => {
+      // As in Raft, a voter that is far behind learns the epoch from the responses to its own requests.
+      const isUsable = report != null && isPlausibleEpoch(report.epoch, replica.epoch);
+      // A broker can have the rights of a voter, so only a response starts a repair. A majority has the log up to the high
+      // watermark, so forged offsets below it cannot put a majority in doubt.
+      if (isUsable && this.#setBackReason(report) === null)
+        this.#onReport(report, replica.highWatermark, receivedMs);
+      return { report: this.#report() };
+    });
+    // An observer needs the reports to recover. It gets no credentials that the log may lack.
+    peerMessages.serveObservers(VOTER_REPORT, () => {
+      const report = this.#report();
+      const document = { ...report.document, accessToken: null, scramCredentials: [] };
+      return { report: { ...report, document } };
+    });
+  }
+
+  nextDeadlineMs(): number {
+    return this.#votersToAsk().length === 0 ? Number.POSITIVE_INFINITY : this.#rounds.nextRoundMs;
+  }
+
+  /** To be called after each event. Throws a DamageError for a copy, and the postponed damage when its repair can begin. */
+  settle(nowMs: number): void {
+    const { replica, metadata, faults, clones } = this.#parts;
+    clones.check(replica.voters(), nowMs);
+    if (clones.damage !== null) throw clones.damage;
+    if (replica.isOvertaken) throw new DamageError("copy", FORMER_SOLE_VOTER);
+    if (replica.unheardVoters.length > 0 || replica.waitsAsSoleVoter) {
+      for (const report of this.#rounds.reports) {
+        const reason = this.#setBackReason(report);
+        if (reason !== null) throw new DamageError("copy", reason);
+        this.#onReport(report, replica.logEnd.endOffset, nowMs);
+      }
+    }
+    if (replica.isLeader) this.#shareAcknowledged(nowMs);
+    if (this.#damage !== null) this.#repairIfPossible(this.#damage, nowMs);
+    if (nowMs >= this.nextDeadlineMs()) {
+      const pauseMs = this.#damage === null ? START_PAUSE_MS : REPAIR_PAUSE_MS;
+      const own = { report: this.#report(), document: this.#parts.settings.document };
+      this.#rounds.begin(this.#votersToAsk(), own, nowMs + pauseMs);
+    }
+    this.#reportBlockage(nowMs);
+    if (metadata.log.isRebuilding) return;
+    faults.clear("state-damaged", nowMs);
+    if (this.#damage !== null || replica.isRefetching) return;
+    faults.clear("log-damaged", nowMs);
+    faults.clear("storage-lost", nowMs);
+    faults.clear("storage-copied", nowMs);
+  }
+
+  /**
+   * Tells a sole voter which other controllers its host has. They may be parked and silent, so it asks them for their reports.
+   * Without any, no voter was added after this log. A controller that was parked then leads at once, because a request is waiting.
+   */
+  onAddedControllers(ids: readonly number[], wasParked: boolean, nowMs: number): void {
+    this.#addedIds = ids;
+    if (ids.length === 0 && wasParked) this.#parts.replica.endSoleWait(nowMs);
+  }
+
+  #reportBlockage(nowMs: number): void {
+    const { replica, faults, settings } = this.#parts;
+    const sinceMs = replica.leaderContactMs ?? this.#openedMs + settings.config.startWaitMs;
+    if (replica.isRefetching && nowMs >= sinceMs + BLOCKED_AFTER_MS) {
+      const detail = `${NO_SOURCE} ${recoverCommand(settings.document, [])}`;
+      faults.explain("repair-blocked", detail, nowMs);
+    } else if (this.#damage === null || replica.highWatermark >= 0) {
+      faults.clear("repair-blocked", nowMs);
+    }
+  }
+
+  #repairIfPossible({ part, detail }: Damage, nowMs: number): void {
+    const { replica } = this.#parts;
+    const { reports } = this.#rounds;
+    if (intactLeader(reports)?.epoch === replica.epoch) throw new DamageError(part, detail);
+    const hasSuccessor = reports.some(
+      ({ isIntact, logEnd, isLogUnknown }) =>
+        isIntact &&
+        (isLogUnknown ? replica.highWatermark : logEnd.endOffset) > replica.epochStartOffset,
+    );
+    if (!replica.isLeader || !hasSuccessor || nowMs < this.#nextHandoverMs) return;
+    this.#nextHandoverMs = nowMs + HANDOVER_INTERVAL_MS;
+    replica.resign(nowMs);
+  }
+
+  #shareAcknowledged(nowMs: number): void {
+    this.#acknowledged.observeProgress();
+    const { version } = this.#acknowledged;
+    if (nowMs < this.#nextShareMs || version === this.#sharedVersion) return;
+    this.#sharedVersion = version;
+    this.#nextShareMs = nowMs + SHARE_INTERVAL_MS;
+    const body = { report: this.#report() };
+    for (const id of this.#otherVoters())
+      this.#parts.peerMessages.request(id, VOTER_REPORT, body, () => undefined);
+  }
+
+  #votersToAsk(): readonly number[] {
+    const { replica, settings } = this.#parts;
+    if (this.#damage !== null) return this.#otherVoters();
+    if (!replica.waitsAsSoleVoter) return replica.unheardVoters;
+    const { listenerName, bootstrapServers } = settings.membership;
+    const endpoints = new PeerEndpoints(listenerName, bootstrapServers);
+    return [...endpoints.bootstrapIdsBesides(replica.voters()), ...this.#addedIds];
+  }
+
+  #otherVoters(): number[] {
+    const { replica, settings } = this.#parts;
+    return replica.voters().flatMap(({ id }) => (id === settings.controllerId ? [] : [id]));
+  }
+
+  /** What a report shows that this controller has lost; null if nothing. */
+  #setBackReason(report: VoterReport): string | null {
+    const { replica, settings } = this.#parts;
+    const { controllerId: id, membership, document } = settings;
+    if (report.document.clusterId !== document.clusterId) return null;
+    const { logEnd } = replica;
+    const stored = endOffsetOf({ id, directoryId: membership.directoryId }, report.acknowledged);
+    if (stored > logEnd.endOffset)
+      return `the log ends at offset ${logEnd.endOffset}, but controller ${report.id} knows that this one had stored it up to ${stored}`;
+    const isLonger = replica.waitsAsSoleVoter && compareEnds(report.logEnd, logEnd) > 0;
+    return isLonger ? FORMER_SOLE_VOTER : null;
+  }
+
+  #onReport(report: VoterReport, maxOffset: number, nowMs: number): void {
+    const { replica, settings } = this.#parts;
+    if (report.document.clusterId !== settings.document.clusterId) return;
+    this.#acknowledged.merge(report.acknowledged, maxOffset);
+    replica.onVoterPosition(report, nowMs);
+  }
+
+  #report(): VoterReport {
+    const { replica, settings } = this.#parts;
+    const { epoch, logEnd, isLeader, lastLeader } = replica;
+    const isIntact = this.#damage === null && !replica.isRefetching;
+    const { controllerId: id, document } = settings;
+    // With an empty log, a controller with a new disk takes itself for a voter.
+    const isKnownVoter = replica.isVoter && logEnd.epoch > 0;
+    // Only the start wait shows whether the disk is an older copy.
+    const remembersVotes = isKnownVoter && replica.unheardVoters.length === 0;
+    const voters = replica.voters();
+    const isDynamic = replica.kraftVersion > 0;
+    const isSettled = isLeader ? replica.hasCommittedVoters : replica.areVotersCommitted;
+    const mayChangeVoters = isDynamic && !isSettled;
+    return {
+      id,
+      epoch,
+      logEnd,
+      isLeader,
+      isIntact,
+      remembersVotes,
+      mayChangeVoters,
+      lastLeader,
+      document,
+      voters,
+      acknowledged: this.#acknowledged.all,
+    };
+  }
+}
+
+const NO_SOURCE =
+  "no leader serves the discarded log, and the ACLs and SCRAM credentials in it are missing. Start all voters. If they elect no leader, stop this controller and run";
+
+const FORMER_SOLE_VOTER =
+  "the log names no other voter, but the quorum has continued. controller.quorum.bootstrap.servers must name a current voter";

@@ -1,0 +1,143 @@
+/**
+ * A voter's side of the comparison of states: computes digests for the leader, and repairs a state that differs from that of the
+ * majority. The first repair rebuilds the state. The second fetches the log and the snapshot again, because the snapshot may
+ * have been written from a damaged state. A state that still differs comes from a build that applies records differently.
+ */
+
+import { DamageError } from "../../../base/damage-error.ts";
+import { isReplicaOf } from "../../../raft/membership/voter-set.ts";
+import type { Snapshot } from "../../../raft/storage/snapshot-store.ts";
+import { DIGEST_VERSION } from "../../../state/snapshots/state-digest.ts";
+import type { FaultName } from "../../call-data/faults.ts";
+import { replacementAdvice, type VoterProgress } from "../../call-data/verification.ts";
+import { DigestJob, type SnapshotCheck } from "./digest-job.ts";
+import { type DigestRequest, isSameRound, type Verdict } from "./messages.ts";
+import type { Scrub } from "./scrub.ts";
+import { knownDamage, REPAIRED_FAULTS, type VerificationParts } from "./verification-parts.ts";
+
+export class Participation {
+  readonly #parts: VerificationParts;
+  readonly #scrub: Scrub;
+  /** The job of the last round in this epoch. */
+  #job: DigestJob | null = null;
+  /** The latest snapshot at the start, until it is compared with the state. Its checksums do not show what it was written from. */
+  #uncheckedSnapshot: Snapshot | null;
+  /** Whether the majority has confirmed the state since the start. A later difference is then new damage. */
+  #isConfirmed = false;
+  #isDiverged = false;
+  #judgedEndOffset = 0;
+  /** True until a verdict judges a digest of this voter. */
+  needsVerdict = false;
+
+  constructor(parts: VerificationParts, scrub: Scrub) {
+    this.#parts = parts;
+    this.#scrub = scrub;
+    const { latest } = parts.snapshots;
+    const isOwn = latest?.reason !== "fetched" && latest?.reason !== "restored";
+    this.#uncheckedSnapshot = isOwn ? latest : null;
+  }
+
+  get job(): DigestJob | null {
+    return this.#job?.request.epoch === this.#parts.replica.epoch ? this.#job : null;
+  }
+
+  /** True while the state differs from that of the majority although it was repaired. */
+  get isDiverged(): boolean {
+    return this.#isDiverged;
+  }
+
+  /** The end offset of the last round that has judged this voter. */
+  get judgedEndOffset(): number {
+    return this.#judgedEndOffset;
+  }
+
+  /** The fault for whose repair this controller was created; null after an ordinary start. */
+  get repairedFault(): FaultName | null {
+    return REPAIRED_FAULTS.find((fault) => this.#parts.faults.wasRaised(fault)) ?? null;
+  }
+
+  onRequest(request: DigestRequest, nowMs: number): VoterProgress {
+    const fault = this.repairedFault;
+    const repair = fault && { fault, ageMs: nowMs - this.#parts.metrics.startedMs };
+    return { ...this.#progress(request, nowMs), repair };
+  }
+
+  /** Throws DamageError to start a repair. */
+  onVerdict(verdict: Verdict, nowMs: number): void {
+    const { job } = this;
+    if (job === null || job.digest === null || !isSameRound(verdict, job.request)) return;
+    const { faults } = this.#parts;
+    const { endOffset } = job.request;
+    const state = `The state at offset ${endOffset - 1}`;
+    this.needsVerdict = false;
+    this.#judgedEndOffset = endOffset;
+    if (verdict.digest === job.digest) {
+      this.#isConfirmed = true;
+      this.#isDiverged = false;
+      faults.clear("state-diverged", nowMs);
+    } else if (verdict.digest !== null) {
+      this.#repair(`${state} differs from that of the majority`, nowMs);
+    } else if (verdict.isSplit) {
+      faults.raise(
+        "state-diverged",
+        `${state} differs between the voters, and none has a majority`,
+        nowMs,
+      );
+    }
+  }
+
+  #progress(request: DigestRequest, nowMs: number): Omit<VoterProgress, "repair"> {
+    const id = this.#parts.controllerId;
+    const { directoryId } = this.#parts.settings.membership;
+    // The leader reaches a voter by its address, where a controller with a new directory also responds. That one has no vote.
+    const voter = { id, directoryId: request.directoryId ?? directoryId };
+    if (!isReplicaOf(voter, { id, directoryId }))
+      return { state: "unavailable", detail: replacementAdvice(id), digest: null };
+    const outdated = this.#parts.faults.current.find(({ name }) => name === "build-outdated");
+    if (outdated !== undefined)
+      return { state: "unavailable", detail: `It ${outdated.detail}. Update it.`, digest: null };
+    const damage = knownDamage(this.#parts.faults);
+    if (damage !== null) {
+      return { state: "damaged", detail: `${damage.name}: ${damage.detail}`, digest: null };
+    }
+    if (request.digestVersion !== DIGEST_VERSION) {
+      return { state: "unavailable", detail: "Its build computes other digests.", digest: null };
+    }
+    const isCurrent = request.epoch === this.#parts.replica.epoch;
+    const last = this.job?.request;
+    // After a forged request, the leader must not get the digest of another offset.
+    const isMoved = isSameRound(request, last) && request.endOffset !== last?.endOffset;
+    if (isCurrent && (isMoved || request.number > (last?.number ?? 0))) {
+      this.#job = new DigestJob(this.#parts, request, this.#snapshotCheck());
+      this.needsVerdict = true;
+      if (request.scrubs) this.#scrub.restartUrgently(nowMs);
+    }
+    const { job } = this;
+    if (job === null || !isSameRound(request, job.request)) {
+      return { state: "waiting", detail: null, digest: null };
+    }
+    job.request = request;
+    if (!job.hasWork || !this.#scrub.isUrgent) return job.progress;
+    return { state: "scrubbing", detail: this.#scrub.progress, digest: null };
+  }
+
+  #snapshotCheck(): SnapshotCheck | null {
+    const snapshot = this.#uncheckedSnapshot;
+    if (snapshot === null || snapshot !== this.#parts.snapshots.latest) return null;
+    const onResult = (isEqual: boolean): void => {
+      this.#uncheckedSnapshot = null;
+      const detail = `The state differs from snapshot ${snapshot.endOffset}`;
+      if (!isEqual) this.#repair(detail, this.#parts.scheduler.nowMs);
+    };
+    return { snapshot, onResult };
+  }
+
+  /** Each repair restarts the controller, so the fault for which it was created tells which one was tried last. */
+  #repair(detail: string, nowMs: number): void {
+    const tried = this.#isConfirmed ? null : this.repairedFault;
+    if (tried === null) throw new DamageError("state", detail);
+    if (tried === "state-damaged") throw new DamageError("snapshot", `${detail} after a rebuild`);
+    this.#isDiverged = true;
+    this.#parts.faults.raise("state-diverged", `${detail} after a repair`, nowMs);
+  }
+}

@@ -1,0 +1,88 @@
+/**
+ * Authenticates requests of the gateway. This happens in the same event and on the same state as the request itself, so a
+ * token that was revoked before is never accepted.
+ */
+
+import { RateLimit } from "../../../limits/rate-limit.ts";
+import { isReplacedSecret, isValidTokenSecret } from "../../../state/credentials/access-token.ts";
+import { ApiRefusal } from "../../call-data/api-refusal.ts";
+import type { RequestIdentity } from "../../call-data/request-identity.ts";
+import type { ControllerMetrics } from "../../engine/reporting/controller-metrics.ts";
+import type { Caller } from "./caller.ts";
+import { anonymousHttpCaller, type Callers, GATEWAY } from "./callers.ts";
+import { ReplacedSecrets, type RevocationParts } from "./replaced-secrets.ts";
+
+interface RequestContext {
+  /** The name of the request in the log. */
+  readonly request: string;
+  readonly nowMs: number;
+  /** Checks the token against this controller's own log, even without contact to a leader. */
+  readonly allowsStaleState?: boolean;
+}
+
+const NO_TOKEN = "An access token is required. Expected: Authorization: Bearer kr_<id>_<secret>.";
+/** The same for all invalid tokens, so that it does not reveal which token ids exist. */
+const INVALID_TOKEN = "The access token is unknown, has expired or was revoked.";
+
+interface AuthenticationParts extends RevocationParts {
+  readonly callers: Callers;
+  readonly metrics: ControllerMetrics;
+}
+
+export class ApiAuthentication {
+  readonly #parts: AuthenticationParts;
+  readonly #replacedSecrets: ReplacedSecrets;
+  readonly #rate: RateLimit;
+
+  constructor(parts: AuthenticationParts) {
+    this.#parts = parts;
+    this.#replacedSecrets = new ReplacedSecrets(parts);
+    this.#rate = new RateLimit(parts.settings.config.httpRequestsPerSecond);
+  }
+
+  /** Authenticates a new request and counts it against the request rate of its principal. */
+  admit(sender: RequestIdentity | null, context: RequestContext): Caller | ApiRefusal {
+    const caller = this.authenticate(sender, context);
+    if (sender === null || caller instanceof ApiRefusal) return caller;
+    const retryAfterMs = this.#rate.take(caller.principal, context.nowMs);
+    if (retryAfterMs === 0) return caller;
+    this.#parts.metrics.exceededLimits["request-rate"] += 1;
+    return new ApiRefusal({ kind: "throttled", retryAfterMs });
+  }
+
+  /** Authenticates a request, also again after it has waited. A null `sender` is the gateway itself. */
+  authenticate(
+    sender: RequestIdentity | null,
+    { request, nowMs, allowsStaleState = false }: RequestContext,
+  ): Caller | ApiRefusal {
+    if (sender === null) return GATEWAY;
+    const { credentials } = sender;
+    const { settings, metadata, leadership, callers, clock } = this.#parts;
+    if (credentials === null) {
+      if (settings.config.httpAuthenticationRequired) return tokenRefusal(sender);
+      return anonymousHttpCaller(sender);
+    }
+    // A new leader may not know yet that a revocation is committed, but it has the record in its log.
+    const view =
+      leadership.isActive || allowsStaleState ? metadata.view() : metadata.committedView();
+    const token = view.accessToken(credentials.tokenId);
+    // A controller without contact to the leader misses revocations, so it accepts no token.
+    const isUpToDate = leadership.isActive || allowsStaleState || metadata.isCaughtUp(nowMs);
+    const isSecretReplaced = isReplacedSecret(token, credentials.secretHash);
+    if (token !== null && isSecretReplaced) this.#replacedSecrets.onUse(token, sender, nowMs);
+    const isValid = isValidTokenSecret(token, credentials.secretHash, clock.timeMs(nowMs));
+    // A state that is being rebuilt may have tokens that were revoked long ago.
+    if (!isUpToDate || !isValid || metadata.log.isRebuilding) return tokenRefusal(sender);
+    const { principal, tokenId } = token;
+    return callers.ofToken(sender, { principal, tokenId, isSecretReplaced }, request);
+  }
+}
+
+/** The refusal of a sender whose token is missing or invalid. */
+export function tokenRefusal({ credentials }: RequestIdentity): ApiRefusal {
+  return unauthenticated(credentials === null ? NO_TOKEN : INVALID_TOKEN);
+}
+
+function unauthenticated(message: string): ApiRefusal {
+  return new ApiRefusal({ kind: "unauthenticated", message });
+}

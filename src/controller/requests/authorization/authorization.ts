@@ -1,0 +1,143 @@
+/** The permission that each Kafka API requires (KIP-11, KIP-500), checked before its handler runs. */
+
+import { ErrorCode } from "../../../base/error-code.ts";
+import { Refusal } from "../../../base/refusal.ts";
+import {
+  AclOperation,
+  CLUSTER_NAME,
+  nameOf,
+  ResourceType,
+} from "../../../protocol/acl-vocabulary.ts";
+import { APIS, type ApiName } from "../../../protocol/apis.ts";
+import type { Caller } from "./caller.ts";
+
+const { CLUSTER_ACTION, ALTER, ALTER_CONFIGS, DESCRIBE } = AclOperation;
+
+/**
+ * An operation on the cluster; "per-resource" when the handler or its decision checks the permission for each resource,
+ * as `src/state/configs/config-resources.ts` does for configs; "none" when no ACL is needed.
+ */
+type RequiredOperation = number | "per-resource" | "none";
+
+/** Has every API: a new one does not compile without an entry. */
+const REQUIRED_OPERATIONS: { readonly [N in ApiName]: RequiredOperation } = {
+  fetch: CLUSTER_ACTION,
+  fetchSnapshot: CLUSTER_ACTION,
+  vote: CLUSTER_ACTION,
+  beginQuorumEpoch: CLUSTER_ACTION,
+  endQuorumEpoch: CLUSTER_ACTION,
+  updateRaftVoter: CLUSTER_ACTION,
+  envelope: CLUSTER_ACTION,
+  alterPartition: CLUSTER_ACTION,
+  brokerRegistration: CLUSTER_ACTION,
+  brokerHeartbeat: CLUSTER_ACTION,
+  controllerRegistration: CLUSTER_ACTION,
+  allocateProducerIds: CLUSTER_ACTION,
+  assignReplicasToDirs: CLUSTER_ACTION,
+  updateFeatures: ALTER,
+  unregisterBroker: ALTER,
+  unregisterController: ALTER,
+  addRaftVoter: ALTER,
+  removeRaftVoter: ALTER,
+  electLeaders: ALTER,
+  alterPartitionReassignments: ALTER,
+  createAcls: ALTER,
+  deleteAcls: ALTER,
+  alterUserScramCredentials: ALTER,
+  describeCluster: ALTER,
+  alterClientQuotas: ALTER_CONFIGS,
+  describeQuorum: DESCRIBE,
+  listPartitionReassignments: DESCRIBE,
+  describeAcls: DESCRIBE,
+  createTopics: "per-resource",
+  deleteTopics: "per-resource",
+  createPartitions: "per-resource",
+  describeConfigs: "per-resource",
+  alterConfigs: "per-resource",
+  incrementalAlterConfigs: "per-resource",
+  describeUserScramCredentials: "per-resource",
+  // Owners and renewers of a token need no ACL. For the tokens of others the handlers check the permission.
+  createDelegationToken: "none",
+  renewDelegationToken: "none",
+  expireDelegationToken: "none",
+  describeDelegationToken: "none",
+  apiVersions: "none",
+  saslHandshake: "none",
+  saslAuthenticate: "none",
+};
+
+/** True for the APIs that only brokers and controllers use. */
+export function isBrokerApi(api: ApiName): boolean {
+  return REQUIRED_OPERATIONS[api] === CLUSTER_ACTION;
+}
+
+/** Why the caller must not use the API at all, or null. */
+export function authorizationRefusal(api: ApiName, caller: Caller): Refusal | null {
+  const operation = REQUIRED_OPERATIONS[api];
+  if (operation === "none") return null;
+  if (!caller.isAuthorizerReady) {
+    // Not CLUSTER_AUTHORIZATION_FAILED: a broker shuts down on that error, and retries on this one.
+    return new Refusal(ErrorCode.UNKNOWN_SERVER_ERROR, "The ACLs are not known yet.");
+  }
+  if (operation === "per-resource" || caller.authorize(onCluster(operation))) return null;
+  // The gateway names the permission of its route instead.
+  if (caller.kind !== "connection") return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+  const message = `Request ${APIS[api].name} needs ${nameOf(AclOperation, operation)} permission.`;
+  return new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message);
+}
+
+/** The operations that Kafka defines on the cluster. */
+const CLUSTER_OPERATIONS = [
+  AclOperation.CREATE,
+  ALTER,
+  DESCRIBE,
+  CLUSTER_ACTION,
+  AclOperation.DESCRIBE_CONFIGS,
+  ALTER_CONFIGS,
+  AclOperation.IDEMPOTENT_WRITE,
+];
+
+/** The operations that Kafka defines on a topic. */
+const TOPIC_OPERATIONS = [
+  AclOperation.READ,
+  AclOperation.WRITE,
+  AclOperation.CREATE,
+  AclOperation.DELETE,
+  ALTER,
+  DESCRIBE,
+  AclOperation.DESCRIBE_CONFIGS,
+  ALTER_CONFIGS,
+];
+
+/** The operations on the cluster that the caller has permission for (KIP-430), as a bit field: bit n is operation n. */
+export function clusterOperations(caller: Caller): number {
+  if (!caller.authorize(onCluster(DESCRIBE))) return 0;
+  return bitFieldOf(
+    CLUSTER_OPERATIONS.filter((operation) =>
+      caller.authorize(onCluster(operation), { quiet: true }),
+    ),
+  );
+}
+
+/** The operations on a topic that the caller has permission for, as a bit field like that of `clusterOperations`. */
+export function topicOperations(caller: Caller, name: string): number {
+  return bitFieldOf(
+    TOPIC_OPERATIONS.filter((operation) =>
+      caller.authorize(onTopic(operation, name), { quiet: true }),
+    ),
+  );
+}
+
+function bitFieldOf(operations: readonly number[]): number {
+  return operations.reduce((bits, operation) => bits | (1 << operation), 0);
+}
+
+/** The action that an operation on the cluster is for the authorizer. */
+export function onCluster(operation: number) {
+  return { operation, resourceType: ResourceType.CLUSTER, resourceName: CLUSTER_NAME };
+}
+
+/** The action that an operation on a topic is for the authorizer. */
+export function onTopic(operation: number, resourceName: string) {
+  return { operation, resourceType: ResourceType.TOPIC, resourceName };
+}

@@ -1,0 +1,58 @@
+/** The sender of a request after authentication, with its permissions. */
+
+import type { AuthorizedAction } from "../../../state/acls/authorizer.ts";
+
+/** The kinds of callers. */
+export type CallerOrigin =
+  /** Another controller: over the internal link, or with a request of Raft that `voter-rights.ts` allows. */
+  | { readonly kind: "voter" }
+  /** The gateway on its own behalf. */
+  | { readonly kind: "gateway" }
+  /** A client of the Kafka protocol, on its own connection or in the Envelope of a broker (KIP-590). */
+  | {
+      readonly kind: "connection";
+      /** Empty when the request has none. */
+      readonly clientId: string;
+      /** The broker that has sent the Envelope; null for a direct request. */
+      readonly forwardedBy: Caller | null;
+      /** Whether the connection of a direct request has authenticated with an access token. */
+      readonly hasAccessToken?: boolean;
+    }
+  /** An HTTP client with a valid access token. */
+  | { readonly kind: "token"; readonly tokenId: string; readonly requestId: string }
+  /** An HTTP client of a cluster whose HTTP authentication is switched off. */
+  | { readonly kind: "anonymous-http"; readonly requestId: string };
+
+export interface CallerIdentity {
+  /** For example "User:alice". For a request inside an Envelope it is the client's principal, not the broker's. */
+  readonly principal: string;
+  /** The address of the client, as java.net.InetAddress prints it. */
+  readonly host: string;
+  /**
+   * Whether the caller may request delegation tokens and see their HMACs: it has authenticated, and not with a delegation
+   * token (KIP-48).
+   */
+  readonly mayRequestTokens: boolean;
+}
+
+interface Permissions {
+  /**
+   * False while no permission can be checked, because this controller does not know the ACLs yet (Kafka's
+   * AuthorizerNotReadyException), and always for the wildcard principal.
+   */
+  readonly isAuthorizerReady: boolean;
+  /** Checks the permission for an action. A denial is logged unless `quiet`. */
+  authorize(action: AuthorizedAction, options?: { readonly quiet?: boolean }): boolean;
+}
+
+export type Caller = CallerOrigin & CallerIdentity & Permissions;
+
+/** The id of the access token of an HTTP request; null for all other callers. */
+export function tokenIdOf(caller: CallerOrigin): string | null {
+  return caller.kind === "token" ? caller.tokenId : null;
+}
+
+/** Quotas apply to the callers to which ACLs apply. */
+export function isExemptFromQuotas({ kind }: CallerOrigin): boolean {
+  return kind !== "connection" && kind !== "token";
+}

@@ -1,0 +1,182 @@
+/** Creates the `Caller` of a request, for each way in which requests arrive. */
+
+import { present } from "../../../base/assert.ts";
+import { ipText } from "../../../base/ip-address.ts";
+import { WILDCARD_PRINCIPAL } from "../../../protocol/acl-vocabulary.ts";
+import {
+  allows,
+  DENIED_BY_DEFAULT,
+  decidingRule,
+} from "../../../state/acls/standard-authorizer.ts";
+import { ANONYMOUS } from "../../../state/model/principal.ts";
+import type { RequestIdentity } from "../../call-data/request-identity.ts";
+import { administratorOf } from "../../config/administrator.ts";
+import type { Settings } from "../../config/settings.ts";
+import type { LocalMetadata } from "../../engine/metadata/local-metadata.ts";
+import type { DenialLog } from "../../engine/reporting/denial-log.ts";
+import { isBrokerAction, isBrokerPrincipal } from "./broker-principal.ts";
+import type { Caller, CallerIdentity, CallerOrigin } from "./caller.ts";
+import { clientHost } from "./client-host.ts";
+
+/** The owner of the valid access token with which a request was sent or a connection was opened. */
+export interface TokenOwner {
+  readonly principal: string;
+  /** A secret that a rotation has replaced must not obtain credentials that outlive it. */
+  readonly isSecretReplaced: boolean;
+}
+
+/** The client of a Kafka connection. */
+export interface ConnectionClient {
+  readonly host: string;
+  /** The name of the controller listener; null on hosts whose voters use the internal link. */
+  readonly listener: string | null;
+  readonly principal: string;
+  /** How the client has proved its principal; "pending" until SASL is complete. */
+  readonly proof:
+    | "pending"
+    | "none"
+    | "certificate"
+    | "password"
+    | "access-token"
+    | "delegation-token";
+  /** See `TokenOwner`. */
+  readonly isSecretReplaced?: boolean;
+}
+
+/** The principal of a broker's client, with the fields of Kafka's DefaultPrincipalData. */
+export interface ForwardedPrincipal {
+  readonly type: string;
+  readonly name: string;
+  readonly tokenAuthenticated: boolean;
+}
+
+/** The parts of a Kafka request that logs show. */
+interface RequestHeader {
+  /** For example "CreateTopics". */
+  readonly request: string;
+  readonly clientId: string;
+}
+
+interface CallersParts {
+  readonly settings: Settings;
+  readonly metadata: LocalMetadata;
+  readonly leadership: { readonly isActive: boolean };
+  readonly denials: DenialLog;
+}
+
+const UNRESTRICTED = {
+  principal: ANONYMOUS,
+  host: "127.0.0.1",
+  mayRequestTokens: true,
+  isAuthorizerReady: true,
+  authorize: () => true,
+};
+
+export const VOTER: Caller = { kind: "voter", ...UNRESTRICTED };
+export const GATEWAY: Caller = { kind: "gateway", ...UNRESTRICTED };
+
+export function anonymousHttpCaller({ requestId, host }: RequestIdentity): Caller {
+  return { kind: "anonymous-http", requestId, ...UNRESTRICTED, host: clientHost(host) };
+}
+
+/** Creates the callers to which ACLs apply. */
+export class Callers {
+  readonly #parts: CallersParts;
+
+  constructor(parts: CallersParts) {
+    this.#parts = parts;
+  }
+
+  ofConnection(client: ConnectionClient, { request, clientId }: RequestHeader): Caller {
+    const { principal, host, proof, isSecretReplaced = false } = client;
+    const mayRequestTokens =
+      proof === "certificate" ||
+      proof === "password" ||
+      (proof === "access-token" && !isSecretReplaced);
+    const identity = {
+      kind: "connection",
+      clientId,
+      forwardedBy: null,
+      principal,
+      host,
+      mayRequestTokens,
+      hasAccessToken: proof === "access-token",
+    } as const;
+    return this.#create(identity, request);
+  }
+
+  /** `request` is the name of the request in the log. */
+  ofToken(
+    { requestId, host }: RequestIdentity,
+    { tokenId, principal, isSecretReplaced }: TokenOwner & { readonly tokenId: string },
+    request: string,
+  ): Caller {
+    const identity = {
+      kind: "token",
+      tokenId,
+      requestId,
+      principal,
+      host: clientHost(host),
+      mayRequestTokens: !isSecretReplaced,
+    } as const;
+    return this.#create(identity, request);
+  }
+
+  /** The client whose request a broker has forwarded in an Envelope (KIP-590). `address` has been validated. */
+  ofEnvelope(
+    forwardedBy: Caller,
+    {
+      principal,
+      address,
+    }: { readonly principal: ForwardedPrincipal; readonly address: Uint8Array },
+    { request, clientId }: RequestHeader,
+  ): Caller {
+    const identity = {
+      kind: "connection",
+      clientId,
+      forwardedBy,
+      principal: `${principal.type}:${principal.name}`,
+      host: present(ipText(address), "The address of an Envelope has been checked"),
+      // The broker has checked that its connection is not plaintext.
+      mayRequestTokens: !principal.tokenAuthenticated,
+    } as const;
+    return this.#create(identity, request);
+  }
+
+  #create(subject: CallerOrigin & CallerIdentity, request: string): Caller {
+    const { settings, metadata, leadership, denials } = this.#parts;
+    const { config } = settings;
+    const { principal } = subject;
+    const requestId = subject.kind === "token" ? subject.requestId : undefined;
+    const isAdministrator = subject.kind === "token" && principal === administratorOf(settings);
+    const isSuperUser = isAdministrator || config.superUsers.has(principal);
+    const isForwarded = subject.kind === "connection" && subject.forwardedBy !== null;
+    const isBroker = !isForwarded && isBrokerPrincipal(principal);
+    // Until the high watermark is known, no ACL is: with allow.everyone.if.no.acl.found everything would be allowed.
+    const areAclsKnown = leadership.isActive || metadata.committedEndOffset > 0;
+    const isAuthorizerReady =
+      !config.authorizerEnabled ||
+      isSuperUser ||
+      (areAclsKnown && principal !== WILDCARD_PRINCIPAL);
+    return {
+      ...subject,
+      mayRequestTokens: subject.mayRequestTokens && !isBroker,
+      isAuthorizerReady,
+      authorize: (action, { quiet = false } = {}) => {
+        if (isBroker) {
+          if (isBrokerAction(action)) return true;
+          if (!quiet) denials.add({ request, requestId, subject, action, rule: DENIED_BY_DEFAULT });
+          return false;
+        }
+        if (!config.authorizerEnabled || isAdministrator) return true;
+        if (!isAuthorizerReady) return false;
+        // A new leader has every committed revocation in its log, but may not know yet that it is committed.
+        const view = leadership.isActive ? metadata.view() : metadata.committedView();
+        const rule = decidingRule(view, config, subject, action);
+        const allowed = allows(rule);
+        if (!allowed && !quiet) denials.add({ request, requestId, subject, action, rule });
+        return allowed;
+      },
+    };
+  }
+}

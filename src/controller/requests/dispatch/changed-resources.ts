@@ -1,0 +1,87 @@
+/** The resources that a change affects, as the audit log names them. */
+
+import { nameOf, ResourceType } from "../../../protocol/acl-vocabulary.ts";
+import type { ApiName, RequestOf } from "../../../protocol/apis.ts";
+import { ConfigResource } from "../../../state/model/metadata-view.ts";
+import type { WriteApi } from "../../call-data/api.ts";
+
+/** All changes but the routine requests of brokers. */
+type AuditedApi =
+  | Exclude<
+      WriteApi,
+      "brokerHeartbeat" | "alterPartition" | "allocateProducerIds" | "assignReplicasToDirs"
+    >
+  | "alterConfigs"
+  | "controllerRegistration"
+  | `${"create" | "renew" | "expire"}DelegationToken`;
+
+type Resources = {
+  readonly [N in AuditedApi]: (
+    request: RequestOf<N>,
+    delegationTokenId: string,
+  ) => readonly string[];
+};
+
+const topic = (name: string | null) => `Topic:${name ?? ""}`;
+const broker = (id: number) => `Broker:${id}`;
+
+/** Has every change: a new one does not compile without an entry. */
+const RESOURCES: Resources = {
+  createTopics: ({ topics }) => topics.map(({ name }) => topic(name)),
+  deleteTopics: ({ topics, topicNames }) =>
+    [...topicNames, ...topics.map(({ name, topicId }) => name ?? topicId)].map(topic),
+  createPartitions: ({ topics }) => topics.map(({ name }) => topic(name)),
+  alterConfigs: ({ resources }) => resources.map(configsOf),
+  incrementalAlterConfigs: ({ resources }) => resources.map(configsOf),
+  createAcls: ({ creations }) =>
+    creations.map(({ resourceType, resourceName }) => aclOn(resourceType, resourceName)),
+  deleteAcls: ({ filters }) =>
+    filters.map(({ resourceTypeFilter, resourceNameFilter }) =>
+      aclOn(resourceTypeFilter, resourceNameFilter ?? "any"),
+    ),
+  alterPartitionReassignments: ({ topics }) => topics.map(({ name }) => topic(name)),
+  electLeaders: ({ topicPartitions }) =>
+    topicPartitions?.map((partition) => topic(partition.topic)) ?? ["Topic:any"],
+  updateFeatures: ({ featureUpdates }) => featureUpdates.map(({ feature }) => `Feature:${feature}`),
+  alterClientQuotas: ({ entries }) =>
+    entries.map(({ entity }) => {
+      const parts = entity.map(({ entityType, entityName }) => {
+        return `${entityType}=${entityName ?? "<default>"}`;
+      });
+      return `ClientQuota:${parts.join(",")}`;
+    }),
+  alterUserScramCredentials: ({ deletions, upsertions }) =>
+    [...deletions, ...upsertions].map(({ name }) => `User:${name}`),
+  createDelegationToken: ({ ownerPrincipalName: owner }) =>
+    owner === null ? [] : [`User:${owner}`],
+  // By id, because the HMAC in the request is a secret.
+  renewDelegationToken: (_, id) => [`DelegationToken:${id}`],
+  expireDelegationToken: (_, id) => [`DelegationToken:${id}`],
+  brokerRegistration: ({ brokerId }) => [broker(brokerId)],
+  controllerRegistration: ({ controllerId }) => [`Controller:${controllerId}`],
+  addRaftVoter: ({ voterId }) => [`Controller:${voterId}`],
+  removeRaftVoter: ({ voterId }) => [`Controller:${voterId}`],
+  unregisterBroker: ({ brokerId }) => [broker(brokerId)],
+  unregisterController: ({ controllerId }) => [`Controller:${controllerId}`],
+};
+
+export function isAudited(api: ApiName): api is AuditedApi {
+  return api in RESOURCES;
+}
+
+/** For example "Topic:orders". `request` is decoded. It has no delegation token id, so that is passed separately. */
+export function changedResources(
+  api: ApiName,
+  request: object,
+  delegationTokenId = "",
+): readonly string[] {
+  return isAudited(api) ? RESOURCES[api](request as never, delegationTokenId) : [];
+}
+
+function configsOf(resource: { resourceType: number; resourceName: string }): string {
+  return `${nameOf(ConfigResource, resource.resourceType)}_CONFIG:${resource.resourceName}`;
+}
+
+function aclOn(resourceType: number, resourceName: string): string {
+  return `Acl:${nameOf(ResourceType, resourceType)}:${resourceName}`;
+}

@@ -1,0 +1,108 @@
+/** Writes a line of the audit log with the response to a change. */
+
+import { errorName } from "../../../base/error-code.ts";
+import { APIS } from "../../../protocol/apis.ts";
+import type { Replica } from "../../../raft/replica.ts";
+import type { ApiFailure, WrittenReply } from "../../call-data/api.ts";
+import { lastCommitted, type OffsetAndEpoch } from "../../call-data/offset-and-epoch.ts";
+import { firstErrorCode } from "../../call-data/response-errors.ts";
+import type { AuditedRequest, AuditLog } from "../../engine/reporting/audit-log.ts";
+import type { Responder, ResponseSender } from "../../quorum/responder.ts";
+import type { Caller } from "../authorization/caller.ts";
+import { clientHost } from "../authorization/client-host.ts";
+import type { Request } from "./request.ts";
+
+const UNKNOWN_OUTCOMES = ["REQUEST_TIMED_OUT", "NOT_CONTROLLER"];
+
+export interface AuditParts {
+  readonly audit: AuditLog;
+  readonly replica: Pick<Replica, "highWatermark" | "epoch">;
+}
+
+/**
+ * Returns a responder that audits the response before it passes it on. `caller` is null if the authentication has failed. The
+ * changes of voters and of the gateway itself are not audited.
+ */
+export function auditingResponder(
+  parts: AuditParts,
+  request: Request,
+  caller: Caller | null,
+): Responder {
+  const audited = auditedRequest(request, caller);
+  return audited === null ? request.responder : withAudit(parts, audited, request.responder);
+}
+
+function auditedRequest(request: Request, caller: Caller | null): AuditedRequest | null {
+  const { name, sender } = request;
+  if (sender.kind === "connection") {
+    const { principal, host, clientId, forwardedBy } = sender;
+    const resources = request.resources(caller);
+    return { principal, host, clientId, forwardedBy, request: name, resources };
+  }
+  if (sender.kind !== "http" || sender.identity === null) return null;
+  const { host, requestId, forwardedBy = null } = sender.identity;
+  return {
+    principal: caller?.principal ?? "",
+    host: clientHost(host),
+    requestId,
+    forwardedBy,
+    request: name,
+    resources: request.resources(caller),
+  };
+}
+
+function withAudit(
+  { audit, replica }: AuditParts,
+  request: AuditedRequest,
+  responder: Responder,
+): Responder {
+  function add(outcome: string, at: OffsetAndEpoch | null, response?: unknown): void {
+    const audited = withCreatedToken(request, response);
+    audit.add({ request: audited, outcome, at: at ?? lastCommitted(replica) });
+  }
+  const sender: ResponseSender = {
+    awaitsBrokers: responder.awaitsBrokers === true,
+    respond(response, asOf) {
+      add(asOf?.isChanged === true ? "changed" : unchangedOutcome(response), asOf, response);
+      responder.respond(response, asOf);
+    },
+    refuse(error, message, nothingWritten) {
+      const outcome = errorOutcome(errorName(error));
+      const mayHaveChanged = nothingWritten !== true && UNKNOWN_OUTCOMES.includes(outcome);
+      audit.add({ request, outcome, mayHaveChanged, at: lastCommitted(replica) });
+      responder.refuse(error, message, nothingWritten);
+    },
+  };
+  if (responder.transport === "kafka") return { ...sender, transport: "kafka" };
+  return {
+    ...sender,
+    transport: "http",
+    reply(sent) {
+      add(outcomeOf(sent), "offset" in sent ? sent : null, "body" in sent ? sent.body : null);
+      responder.reply(sent);
+    },
+  };
+}
+
+/** Adds the id of a new delegation token, which only the response has. */
+function withCreatedToken(audited: AuditedRequest, response: unknown): AuditedRequest {
+  if (audited.request !== APIS.createDelegationToken.name) return audited;
+  const tokenId = (response as { readonly tokenId?: string } | null | undefined)?.tokenId;
+  return tokenId
+    ? { ...audited, resources: [...audited.resources, `DelegationToken:${tokenId}`] }
+    : audited;
+}
+
+function unchangedOutcome(response: object): string {
+  const code = firstErrorCode(response);
+  return code === 0 ? "unchanged" : errorOutcome(errorName(code));
+}
+
+function outcomeOf(reply: ApiFailure | WrittenReply): string {
+  if (reply.kind === "written") return "replayed";
+  return reply.kind === "refused" ? errorOutcome(reply.error) : reply.kind;
+}
+
+function errorOutcome(name: string): string {
+  return name.endsWith("_AUTHORIZATION_FAILED") ? "denied" : name;
+}

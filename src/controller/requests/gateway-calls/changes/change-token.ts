@@ -1,0 +1,104 @@
+/**
+ * Creates, rotates and revokes access tokens. Kafka has no such requests, so the gateway sends them in a form of their own.
+ */
+
+import { ErrorCode } from "../../../../base/error-code.ts";
+import { Refusal } from "../../../../base/refusal.ts";
+import { removeAccessTokenRecord } from "../../../../state/credentials/access-token.ts";
+import {
+  type AccessTokenContext,
+  decideCreateAccessToken,
+  decideRevokeAccessToken,
+  decideRotateAccessToken,
+} from "../../../../state/credentials/decide-access-token-change.ts";
+import { type Decision, responseOnly } from "../../../../state/model/decision.ts";
+import type { AccessTokenState, MetadataView } from "../../../../state/model/metadata-view.ts";
+import { TOKEN_CHANGE, type TokenChange } from "../../../call-data/access-tokens.ts";
+import { isLastAdministratorToken } from "../../../config/administrator.ts";
+import type { ApachePeers } from "../../../quorum/apache-peers.ts";
+import { isBrokerPrincipal } from "../../authorization/broker-principal.ts";
+import { tokenIdOf } from "../../authorization/caller.ts";
+import { replacedSecretDenial } from "../../authorization/replaced-secrets.ts";
+import { tokenFacts } from "../../queries/read-access-tokens.ts";
+import { alterCluster } from "../../queries/read-permissions.ts";
+import { changeCall, withReply } from "./gateway-change.ts";
+
+const LAST_TOKEN = new Refusal(
+  ErrorCode.POLICY_VIOLATION,
+  "Cannot revoke the administrator's last access token that does not expire. Create another one for the same principal first.",
+);
+
+/** The names of the requests in the log. */
+const TOKEN_REQUESTS: { readonly [W in TokenChange["what"]]: string } = {
+  create: "CreateAccessToken",
+  rotate: "RotateAccessToken",
+  revoke: "RevokeAccessToken",
+};
+
+export const tokenCalls = {
+  "change-token": changeCall({
+    input: { change: TOKEN_CHANGE },
+    reply: "token-changed",
+    name: ({ change }) => TOKEN_REQUESTS[change.what],
+    resources: ({ change }) => [`AccessToken:${change.tokenId}`],
+    // A caller may rotate and revoke its own access token. replaced-secrets.ts says why a broker must not rotate it.
+    permission({ change: { what, tokenId } }, caller) {
+      const isSelfService =
+        what === "revoke" || (what === "rotate" && !isBrokerPrincipal(caller.principal));
+      return isSelfService && tokenId === tokenIdOf(caller) ? null : alterCluster();
+    },
+    denial: ({ change }, { metadata }, sender) =>
+      replacedSecretDenial(metadata.view(), change, sender?.credentials ?? null),
+    // A leaked token may have used up the rate of its principal.
+    isEssential: ({ change }) => change.what === "revoke",
+    *decide({ change }, { parts, nowMs }) {
+      const { settings, metadata, clock, peerMessages } = parts;
+      const view = metadata.view();
+      const timeMs = clock.timeMs(nowMs);
+      const isLast =
+        change.what === "revoke" &&
+        (yield* isLastAdministratorToken(settings, view, change.tokenId));
+      const decided = isLast
+        ? responseOnly(LAST_TOKEN)
+        : decideChange(change, view, { nowMs: timeMs });
+      const { apachePeers } = peerMessages;
+      const decision =
+        apachePeers.wasMixed && !isLast ? inMixedQuorum(decided, change, apachePeers) : decided;
+      return withReply(decision, (token: AccessTokenState) => ({
+        token: tokenFacts(token, timeMs),
+      }));
+    },
+  }),
+};
+
+/**
+ * A controller that installs a snapshot of Apache loses its tokens. So none is added, and a token that this controller does not know
+ * is revoked at the others.
+ */
+function inMixedQuorum(
+  decided: Decision<AccessTokenState | Refusal>,
+  { what, tokenId }: TokenChange,
+  { isMixed, description }: ApachePeers,
+): Decision<AccessTokenState | Refusal> {
+  if (what === "revoke") return { ...decided, records: [removeAccessTokenRecord(tokenId)] };
+  if (!isMixed || decided.records.length === 0) return decided;
+  const message = `${description}, whose snapshots would lose the token. Create and rotate access tokens after their replacement.`;
+  return responseOnly(new Refusal(ErrorCode.POLICY_VIOLATION, message));
+}
+
+function decideChange(
+  change: TokenChange,
+  view: MetadataView,
+  context: AccessTokenContext,
+): Decision<AccessTokenState | Refusal> {
+  switch (change.what) {
+    case "create": {
+      const { what: _, ...token } = change;
+      return decideCreateAccessToken(token, view, context);
+    }
+    case "rotate":
+      return decideRotateAccessToken(change, view, context);
+    case "revoke":
+      return decideRevokeAccessToken(change.tokenId, view);
+  }
+}

@@ -1,0 +1,198 @@
+/** What all changes of the gateway have in common, and the request class of those that Kafka does not have. */
+
+import type * as v from "valibot";
+import { present } from "../../../../base/assert.ts";
+import { ErrorCode, errorName } from "../../../../base/error-code.ts";
+import { Refusal } from "../../../../base/refusal.ts";
+import { isSteps, type Steps } from "../../../../base/steps.ts";
+import type { InputOf } from "../../../../limits/call-input.ts";
+import { requestMemoryBytes } from "../../../../limits/memory-budget.ts";
+import type { RoleStatus } from "../../../../raft/replica-views.ts";
+import type { Decision } from "../../../../state/model/decision.ts";
+import type { ActiveController } from "../../../active/active-controller.ts";
+import type { Leadership } from "../../../active/leadership.ts";
+import type { ApiFailure } from "../../../call-data/api.ts";
+import type { ApiRefusal } from "../../../call-data/api-refusal.ts";
+import { lastCommitted, type OffsetAndEpoch } from "../../../call-data/offset-and-epoch.ts";
+import type { RequestIdentity } from "../../../call-data/request-identity.ts";
+import type { LeaderHint } from "../../../quorum/not-controller.ts";
+import { notControllerReply, refusedWhenAborted } from "../../../quorum/not-controller.ts";
+import { type HttpResponder, type Responder, replyToGateway } from "../../../quorum/responder.ts";
+import type { HttpSender, Request, Turn } from "../../dispatch/request.ts";
+import type { RequestDispatcher } from "../../dispatch/request-dispatcher.ts";
+import { causeOf, type HandlerParts } from "../../kafka/handlers/handler.ts";
+import type { RequiredAction } from "../../queries/read-entry.ts";
+import { permissionDenial } from "../../queries/read-permissions.ts";
+import { type CallEntry, CHANGE_SENDER, type Send } from "../call-entry.ts";
+
+/** Below the gateway's timeout for one attempt. */
+export const CHANGE_TIMEOUT_MS = 3000;
+
+export type ChangeParts = HandlerParts & { readonly dispatcher: RequestDispatcher };
+
+interface ChangeTurn extends Turn {
+  readonly parts: HandlerParts;
+  readonly active: ActiveController;
+  /** Names the caller and the request, for `withCause`. */
+  readonly cause: ReturnType<typeof causeOf>;
+}
+
+/** The response is the reply without its kind, offset and epoch. */
+interface ChangeDecision<Body> extends Decision<Body | Refusal> {
+  /** When the wait for the commit ends. By default `CHANGE_TIMEOUT_MS` after the start of the turn. */
+  readonly deadlineMs?: number;
+  onAppended?(): void;
+}
+
+type ChangeFields<Fields> = Fields & { readonly sender: typeof CHANGE_SENDER };
+type ChangeReply<Kind, Body> = { readonly kind: Kind } & Readonly<Body> & OffsetAndEpoch;
+
+interface Change<Fields extends v.ObjectEntries, Kind, Body> {
+  /** The fields of the request besides `kind` and `sender`. */
+  readonly input: Fields;
+  /** The `kind` of the reply. */
+  readonly reply: Kind;
+  /** The name in logs, for example "EnableMaintenance". */
+  name(input: InputOf<Fields>): string;
+  /** What the audit log names as changed, for example "Broker:1". */
+  resources(input: InputOf<Fields>): readonly string[];
+  readonly permission: RequiredAction<InputOf<Fields>>;
+  /** A further check of a caller that has the permission. */
+  denial?(
+    input: InputOf<Fields>,
+    parts: HandlerParts,
+    sender: RequestIdentity | null,
+  ): ApiRefusal | null;
+  /** Whether the rate of the principal must not delay the change. */
+  isEssential?(input: InputOf<Fields>): boolean;
+  /** Returns null if it has arranged the response by itself, with the responder of the turn. */
+  decide(
+    input: InputOf<Fields>,
+    turn: ChangeTurn,
+  ): ChangeDecision<Body> | null | Steps<ChangeDecision<Body>>;
+  /** False if the call appends no metadata record. */
+  readonly isChange?: false;
+  readonly underApache?: CallEntry<Fields, never, ChangeReply<Kind, Body>>["underApache"];
+}
+
+/** Declares a change that Kafka's protocol does not have. The gateway repeats it without an idempotency key. */
+export function changeCall<
+  Fields extends v.ObjectEntries,
+  const Kind extends string,
+  Body extends object,
+>(
+  change: Change<Fields, Kind, Body>,
+): CallEntry<ChangeFields<Fields>, ChangeParts, ChangeReply<Kind, Body>> {
+  const { input, isChange = true, underApache } = change as Change<v.ObjectEntries, Kind, Body>;
+  const entry: CallEntry<ChangeFields<unknown>, ChangeParts, object> = {
+    input: { sender: CHANGE_SENDER, ...input },
+    servedBy: "leader",
+    isChange,
+    provesToken: true,
+    ...(underApache && { underApache }),
+    execute: (parts, request, reply) =>
+      parts.dispatcher.submit(new ChangeRequest(parts, change as AnyChange, request, reply)),
+  };
+  return entry as never;
+}
+
+type AnyChange = Change<v.ObjectEntries, string, object>;
+
+class ChangeRequest implements Request {
+  readonly name: string;
+  readonly scheduling = { lane: "client" } as const;
+  readonly sender: HttpSender;
+  readonly responder: Responder;
+  readonly isAudited = true;
+  readonly isEssential: boolean;
+  readonly #parts: HandlerParts;
+  readonly #change: AnyChange;
+  readonly #input: InputOf<v.ObjectEntries>;
+
+  constructor(
+    parts: HandlerParts,
+    change: AnyChange,
+    { sender, ...input }: InputOf<ChangeFields<unknown>>,
+    reply: Send<object>,
+  ) {
+    this.name = change.name(input);
+    this.sender = { kind: "http", identity: sender };
+    this.responder = gatewayResponder(parts.replica, reply, (response, at) =>
+      response instanceof Refusal
+        ? { kind: "refused", error: errorName(response.errorCode), message: response.message ?? "" }
+        : { kind: change.reply, ...response, ...at },
+    );
+    this.isEssential = change.isEssential?.(input) ?? false;
+    this.#parts = parts;
+    this.#change = change;
+    this.#input = input;
+  }
+
+  memoryBytes(): number {
+    return requestMemoryBytes(this.#input);
+  }
+
+  resources(): readonly string[] {
+    return this.#change.resources(this.#input);
+  }
+
+  authorize({ caller, responder }: Turn): boolean {
+    const denial =
+      permissionDenial(this.#change.permission(this.#input, caller), caller) ??
+      this.#change.denial?.(this.#input, this.#parts, this.sender.identity);
+    if (denial) replyToGateway(responder, denial.reply);
+    return !denial;
+  }
+
+  decide(turn: Turn): Steps<void> {
+    return refusedWhenAborted(this.#changing(turn), turn.responder);
+  }
+
+  *#changing(turn: Turn): Steps<void> {
+    const parts = this.#parts;
+    const active = activeOf(parts);
+    const cause = causeOf(turn.caller, this.name, true);
+    const deciding = this.#change.decide(this.#input, { ...turn, parts, active, cause });
+    if (deciding === null) return;
+    const decision = isSteps(deciding) ? yield* deciding : deciding;
+    const { deadlineMs = turn.nowMs + CHANGE_TIMEOUT_MS } = decision;
+    yield* active.pipeline.writing(decision, turn.responder, { deadlineMs, linearizable: true });
+    decision.onAppended?.();
+  }
+}
+
+/** The same decision with the body of the reply in place of its response. A refusal stays. */
+export function withReply<Response, Body>(
+  decision: Decision<Response | Refusal>,
+  bodyOf: (response: Response) => Body,
+): Decision<Body | Refusal> {
+  const { response } = decision;
+  return { ...decision, response: response instanceof Refusal ? response : bodyOf(response) };
+}
+
+/** The active controller in the turn of an authenticated HTTP change. */
+export function activeOf({ leadership }: { readonly leadership: Leadership }): ActiveController {
+  return present(leadership.active, "Only the active controller authenticates a change");
+}
+
+/** The responder of a change of the gateway. `replyOf` creates the reply from the response of its decision. */
+export function gatewayResponder<Reply>(
+  replica: RoleStatus & LeaderHint,
+  reply: Send<Reply>,
+  replyOf: (response: object, at: OffsetAndEpoch) => Reply | ApiFailure,
+): HttpResponder {
+  return {
+    transport: "http",
+    // Only the handler of a `write` passes a `WrittenReply`.
+    reply: reply as HttpResponder["reply"],
+    respond(response, asOf) {
+      const { offset, epoch } = asOf ?? lastCommitted(replica);
+      reply(replyOf(response, { offset, epoch }));
+    },
+    refuse(error, message, nothingWritten = false) {
+      // The gateway takes `not-controller` as proof that nothing was written. A pending write has an unknown outcome.
+      if (nothingWritten && error === ErrorCode.NOT_CONTROLLER) reply(notControllerReply(replica));
+      else reply({ kind: "refused", error: errorName(error), message });
+    },
+  };
+}

@@ -1,0 +1,40 @@
+/** Changes topic policies and exemptions. Kafka has no such requests. */
+
+import { withCause } from "../../../../protocol/batch-cause.ts";
+import {
+  decidePolicyChange,
+  POLICY_ADVICE,
+  POLICY_CHANGE,
+} from "../../../../state/policies/decide-policy-change.ts";
+import { alterCluster } from "../../queries/read-permissions.ts";
+import { changeCall } from "./gateway-change.ts";
+
+/** The names of the requests in the log. */
+const REQUEST_NAMES = {
+  set: "SetPolicy",
+  delete: "DeletePolicy",
+  protect: "ProtectTopic",
+  unprotect: "UnprotectTopic",
+} as const;
+
+export const policyCalls = {
+  "change-policy": changeCall({
+    input: { change: POLICY_CHANGE },
+    reply: "policy-changed",
+    name: ({ change }) => REQUEST_NAMES[change.what],
+    resources({ change }) {
+      if ("topic" in change) return [`Topic:${change.topic}`];
+      return [`Policy:${change.what === "set" ? change.policy.name : change.name}`];
+    },
+    permission: alterCluster,
+    *decide({ change }, { active, cause, nowMs }) {
+      const { metadata, clock, apachePeers } = active.scope;
+      const decision = yield* decidePolicyChange(change, metadata.view(), {
+        timeMs: clock.timeMs(nowMs),
+        mixedQuorum: apachePeers.isMixed ? apachePeers.description : null,
+      });
+      return withCause(decision, cause);
+    },
+    underApache: { reply: (leader) => leader.refusal(POLICY_ADVICE) },
+  }),
+};

@@ -1,0 +1,53 @@
+/** Transfers the leadership for the gateway. Kafka has no such request. */
+
+import { ErrorCode } from "../../../../base/error-code.ts";
+import { Refusal } from "../../../../base/refusal.ts";
+import { int32 } from "../../../../limits/call-input.ts";
+import { causeRecord } from "../../../../protocol/batch-cause.ts";
+import { errorFields, responseOnly } from "../../../../state/model/decision.ts";
+import { notControllerMessage } from "../../../quorum/not-controller.ts";
+import { alterCluster } from "../../queries/read-permissions.ts";
+import { changeCall } from "./gateway-change.ts";
+
+/** Without an error the requested voter leads. After REQUEST_TIMED_OUT the leader is unchanged. */
+const LEADS: { errorCode: number; errorMessage: string | null } = {
+  errorCode: ErrorCode.NONE,
+  errorMessage: null,
+};
+
+export const transferCalls = {
+  /** Hands over to a voter and replies `not-controller`, so that the call is repeated at the successor. */
+  "transfer-leadership": changeCall({
+    input: { controllerId: int32 },
+    reply: "leadership",
+    name: () => "TransferLeadership",
+    resources: ({ controllerId }) => [`Controller:${controllerId}`],
+    permission: alterCluster,
+    isChange: false,
+    decide({ controllerId: id }, { parts, active, cause, responder, nowMs }) {
+      const successor = parts.replica.voters().find((voter) => voter.id === id);
+      if (successor === undefined || id === parts.settings.controllerId) {
+        const notFound = new Refusal(ErrorCode.VOTER_NOT_FOUND, `Controller ${id} is not a voter.`);
+        const response: typeof LEADS = successor === undefined ? errorFields(notFound) : LEADS;
+        return { ...responseOnly(response), deadlineMs: 0 };
+      }
+      const lag = active.transfer.lagRefusal(successor, nowMs);
+      if (lag === null) {
+        // The successor has to store this record, so an idle leader does not resign for a voter that has just stopped.
+        active.pipeline.append({ records: [causeRecord(cause)], atomic: true });
+        active.transfer.begin(successor, nowMs, responder);
+      } else if (active.isNew(nowMs)) {
+        // The gateway repeats its call until a new leader knows how far the voter is.
+        responder.refuse(ErrorCode.NOT_CONTROLLER, notControllerMessage(-1), true);
+      } else responder.respond(errorFields(lag), null);
+      return null;
+    },
+    underApache: {
+      permission: alterCluster(),
+      reply: (leader, { controllerId }, at) =>
+        at !== null && controllerId === leader.id
+          ? { kind: "leadership" as const, ...LEADS, ...at }
+          : leader.refusal(),
+    },
+  }),
+};

@@ -1,0 +1,86 @@
+/** Reads the snapshot and the log of one controller with their uncommitted records, for the recovery of a quorum without a leader. */
+
+import { WorkCost } from "../../../../base/work-budget.ts";
+import type { InputOf } from "../../../../limits/call-input.ts";
+import { AclOperation } from "../../../../protocol/acl-vocabulary.ts";
+import { readBatches } from "../../../../protocol/record-batch.ts";
+import { endOf } from "../../../../raft/storage/raft-log.ts";
+import type { ApiFailure } from "../../../call-data/api.ts";
+import { ApiRefusal } from "../../../call-data/api-refusal.ts";
+import { COPY_RANGE, type CopyPart } from "../../../call-data/restore.ts";
+import { bootstrapEndpointsOf } from "../../../quorum/hosted-quorum.ts";
+import { ownerOfIdentity } from "../../dispatch/request.ts";
+import { gatewayCall, SENDER, type Send } from "../call-entry.ts";
+import { denialWithoutLeader, type MemberParts } from "./member-state.ts";
+import type { SnapshotParts } from "./snapshot-calls.ts";
+
+const COPY_INPUT = { sender: SENDER, range: COPY_RANGE };
+
+type CopyRequest = InputOf<typeof COPY_INPUT>;
+type CopyReply = { readonly kind: "copy" } & CopyPart;
+type CopyParts = MemberParts & SnapshotParts;
+
+const PART_BYTES = 512 * 1024;
+
+export const copyCalls = {
+  copy: gatewayCall({
+    input: COPY_INPUT,
+    servedBy: "member",
+    hasLargeReply: true,
+    execute(parts: CopyParts, request, reply: Send<CopyReply>) {
+      const run = (nowMs: number): undefined => {
+        reply(executeCopyCall(parts, request, nowMs));
+      };
+      parts.scheduler.schedule({ lane: "read", owner: ownerOfIdentity(request.sender), run });
+    },
+  }),
+};
+
+/** Checks the permission again for each part, by a state that may be outdated; see SECURITY.md. */
+function executeCopyCall(
+  parts: CopyParts,
+  request: CopyRequest,
+  nowMs: number,
+): CopyReply | ApiFailure {
+  const { authentication, replica, metadata, storageTasks, settings } = parts;
+  const { log } = metadata;
+  // Its log may lack records that it has acknowledged.
+  if (replica.isRefetching)
+    return { kind: "behind", endOffset: log.endOffset, epoch: replica.epoch };
+  const context = { request: "Read copy", nowMs, allowsStaleState: true };
+  const caller = authentication.authenticate(request.sender, context);
+  const refusal =
+    caller instanceof ApiRefusal
+      ? caller
+      : denialWithoutLeader(parts, caller, AclOperation.CLUSTER_ACTION);
+  if (refusal !== null) return refusal.reply;
+  const { latest } = storageTasks.snapshots;
+  const part = readPart(parts, request.range);
+  parts.budget.spend((WorkCost.LOG_KILOBYTE * part.bytes.length) / 1024);
+  const facts = {
+    directoryId: settings.membership.directoryId,
+    end: endOf(log),
+    highestEpoch: replica.epoch,
+    committedEndOffset: Math.max(replica.highWatermark, log.committedEndOffset, 0),
+    bootstrapServers: bootstrapEndpointsOf(settings.document),
+    snapshot: latest && {
+      endOffset: latest.endOffset,
+      epoch: latest.epoch,
+      sizeBytes: latest.sizeBytes,
+    },
+  };
+  return { kind: "copy", facts, ...part };
+}
+
+function readPart(
+  { metadata: { log }, storageTasks: { snapshots } }: CopyParts,
+  { what, start }: CopyRequest["range"],
+) {
+  if (what === "snapshot" && snapshots.latest !== null && start < snapshots.latest.sizeBytes) {
+    const bytes = snapshots.read(snapshots.latest, start, PART_BYTES);
+    return { bytes, next: start + bytes.length };
+  }
+  const isInLog = what === "log" && start >= log.startOffset && start < log.endOffset;
+  const bytes = isInLog ? log.read(start, PART_BYTES, log.endOffset) : new Uint8Array(0);
+  return { bytes, next: ([...readBatches(bytes)].at(-1)?.lastOffset ?? start - 1) + 1 };
+}

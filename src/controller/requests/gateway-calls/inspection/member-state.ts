@@ -1,0 +1,99 @@
+/**
+ * The Raft state of one controller, for a quorum that may have no leader. Only this request and `copy-call.ts` are
+ * authorized by a state that may be outdated; see SECURITY.md.
+ */
+
+import * as v from "valibot";
+import { AclOperation } from "../../../../protocol/acl-vocabulary.ts";
+import type { RepairStatus, RoleStatus, VoterStatus } from "../../../../raft/replica-views.ts";
+import { allows, decidingRule } from "../../../../state/acls/standard-authorizer.ts";
+import type { ApiFailure } from "../../../call-data/api.ts";
+import { ApiRefusal } from "../../../call-data/api-refusal.ts";
+import type { MemberState } from "../../../call-data/controller-facts.ts";
+import { PROBE_REQUEST } from "../../../call-data/probe.ts";
+import type { Settings } from "../../../config/settings.ts";
+import type { LocalMetadata } from "../../../engine/metadata/local-metadata.ts";
+import type { Scheduler } from "../../../engine/scheduling/scheduler.ts";
+import type { ApiAuthentication } from "../../authorization/api-authentication.ts";
+import { onCluster } from "../../authorization/authorization.ts";
+import { isBrokerPrincipal } from "../../authorization/broker-principal.ts";
+import type { Caller } from "../../authorization/caller.ts";
+import { permissionDenial } from "../../queries/read-permissions.ts";
+import { gatewayCall, SENDER, type Send } from "../call-entry.ts";
+
+export interface MemberParts {
+  readonly settings: Settings;
+  readonly replica: RoleStatus & VoterStatus & RepairStatus;
+  readonly metadata: LocalMetadata;
+  readonly scheduler: Scheduler;
+  readonly authentication: ApiAuthentication;
+}
+
+interface MemberReply {
+  readonly kind: "member";
+  readonly state: MemberState;
+  readonly voterIds: readonly number[];
+  /** True while the state is incomplete, so that it cannot authorize anybody. */
+  readonly isRebuilding: boolean;
+  /** Null when this controller authorizes the sender. */
+  readonly refusal: ApiFailure | null;
+}
+
+export const memberCalls = {
+  /** The host serves `probe`. */
+  member: gatewayCall({
+    input: { sender: SENDER, probe: v.optional(PROBE_REQUEST) },
+    servedBy: "member",
+    reportsFaults: true,
+    execute(parts: MemberParts, { sender }, reply: Send<MemberReply>) {
+      parts.scheduler.whenApplied((nowMs) => {
+        const context = { request: "Read members", nowMs, allowsStaleState: true };
+        reply(memberState(parts, parts.authentication.admit(sender, context)));
+      });
+    },
+  }),
+};
+
+/** The reply has the state also for a refused caller: the gateway follows the controller with the newest log. */
+function memberState(parts: MemberParts, caller: Caller | ApiRefusal): MemberReply {
+  const { replica, metadata } = parts;
+  const { role, leaderId, epoch, votedId, withholdReason } = replica;
+  const { controllerId, document } = parts.settings;
+  // A follower cannot ask the voters. It lists itself, with the end of what it can serve.
+  const highWatermark = document.isFollower ? metadata.committedEndOffset : replica.highWatermark;
+  const { endOffset: logEndOffset, lastEpoch: logEndEpoch } = metadata.log;
+  const refusal =
+    caller instanceof ApiRefusal
+      ? caller
+      : denialWithoutLeader(parts, caller, AclOperation.DESCRIBE);
+  return {
+    kind: "member",
+    state: {
+      role,
+      leaderId,
+      epoch,
+      votedId,
+      highWatermark,
+      logEndOffset,
+      logEndEpoch,
+      ...(withholdReason && { withholdReason }),
+    },
+    voterIds: document.isFollower ? [controllerId] : replica.voters().map(({ id }) => id),
+    isRebuilding: metadata.log.isRebuilding || replica.isRefetching,
+    refusal: refusal?.reply ?? null,
+  };
+}
+
+/** Why a caller must not perform an operation on the cluster; null if it may. */
+export function denialWithoutLeader(
+  { settings, metadata }: MemberParts,
+  caller: Caller,
+  operation: Parameters<typeof onCluster>[0],
+): ApiRefusal | null {
+  const action = onCluster(operation);
+  // A controller that has started without a leader knows no high watermark, so the ACLs in its log decide.
+  const isDecidedByLog = !caller.isAuthorizerReady && !isBrokerPrincipal(caller.principal);
+  const isAllowed =
+    isDecidedByLog && allows(decidingRule(metadata.view(), settings.config, caller, action));
+  return isAllowed ? null : permissionDenial(action, caller);
+}

@@ -1,0 +1,215 @@
+/** Executes the gateway's reads of the log at the active controller, at once or after the next commit. */
+
+import { BoundedCache } from "../../../../base/bounded-cache.ts";
+import type { Steps } from "../../../../base/steps.ts";
+import type { WorkBudget } from "../../../../base/work-budget.ts";
+import type { ObserverGuard } from "../../../../raft/progress/observer-guard.ts";
+import type { ApiFailure } from "../../../call-data/api.ts";
+import { ApiRefusal } from "../../../call-data/api-refusal.ts";
+import type { LogPosition } from "../../../call-data/event-id.ts";
+import type { IdleRuns } from "../../../engine/metadata/idle-runs.ts";
+import type { LocalMetadata } from "../../../engine/metadata/local-metadata.ts";
+import type { ControllerMetrics } from "../../../engine/reporting/controller-metrics.ts";
+import type { Scheduler } from "../../../engine/scheduling/scheduler.ts";
+import type { ApiAuthentication } from "../../authorization/api-authentication.ts";
+import type { Caller } from "../../authorization/caller.ts";
+import { Past } from "../../queries/history/past.ts";
+import { lostPositionMessage } from "../../queries/lost-position.ts";
+import { CommittedLog, type LogRead, type LogReply } from "../../queries/read-log.ts";
+import { logDenial } from "../../queries/read-permissions.ts";
+import type { Send } from "../call-entry.ts";
+import { ParkedLogReads } from "./parked-log-reads.ts";
+import { scheduleRead } from "./read-scheduling.ts";
+import type { ReadSource } from "./read-source.ts";
+import { NO_ROOM, type WaitingRoom } from "./waiting-room.ts";
+
+type Reply = Send<LogReply>;
+
+/** The name of the request in the log. */
+const READ_LOG = "Read log";
+const MAX_LOG_WAIT_MS = 30_000;
+const CACHED_TIMESTAMPS = 64;
+const MAX_UNINDEXED_RECORDS = 2000;
+/** About half a second, for which other reads wait. */
+const MAX_SCANS_PER_READ = 128;
+
+export interface LogReadParts {
+  readonly readSource: ReadSource;
+  readonly guard: ObserverGuard;
+  readonly metadata: LocalMetadata;
+  readonly scheduler: Scheduler;
+  readonly authentication: ApiAuthentication;
+  readonly budget: WorkBudget;
+  readonly idleRuns: IdleRuns;
+  readonly metrics: ControllerMetrics;
+}
+
+export class LogReads {
+  readonly #parts: LogReadParts;
+  readonly #source: ReadSource;
+  readonly #log: CommittedLog;
+  readonly #parkedLogReads: ParkedLogReads;
+  /** By offset. All waiting streams are at the same few positions. */
+  readonly #timestampsMs = new BoundedCache<number, number>(CACHED_TIMESTAMPS);
+
+  constructor(parts: LogReadParts, room: WaitingRoom) {
+    this.#parkedLogReads = new ParkedLogReads(room);
+    this.#parts = parts;
+    this.#source = parts.readSource;
+    this.#log = new CommittedLog(parts.metadata.log, parts.budget, parts.idleRuns);
+  }
+
+  /** The start of the idle batches at the end of the log. */
+  get #idleOffset(): number {
+    const { idleRuns, metadata } = this.#parts;
+    return Math.max(
+      idleRuns.rangeBelow(this.#source.highWatermark).endOffset,
+      metadata.log.startOffset,
+    );
+  }
+
+  read(request: LogRead, nowMs: number, reply: Reply): void {
+    if (!this.#source.isServing) {
+      reply(this.#source.redirection());
+      return;
+    }
+    const context = { request: READ_LOG, nowMs };
+    const caller = authorizeLog(request, this.#parts.authentication.admit(request.sender, context));
+    if (caller instanceof ApiRefusal) {
+      reply(caller.reply);
+      return;
+    }
+    const waitMs = Math.min(Math.max(request.maxWaitMs, 0), MAX_LOG_WAIT_MS);
+    // Feeds advance with every batch, which keeps them at one offset, where they share their calls.
+    const awaitsChange =
+      request.form === "records" &&
+      !request.together &&
+      !request.filter?.types?.includes("NO_OP_RECORD");
+    const endOffset = awaitsChange ? this.#idleOffset : this.#source.highWatermark;
+    if (request.fromOffset < endOffset || waitMs === 0) {
+      this.#schedule({ request, caller, reply });
+      return;
+    }
+    if (
+      this.#parkedLogReads.add({ request, caller, deadlineMs: nowMs + waitMs, awaitsChange, reply })
+    )
+      return;
+    reply(NO_ROOM);
+  }
+
+  /** To be called after each event. */
+  settle(nowMs: number): void {
+    this.#settleParkedLogReads(nowMs);
+    this.#log.endEvent();
+  }
+
+  nextDeadlineMs(): number {
+    return this.#parkedLogReads.nextDeadlineMs();
+  }
+
+  #settleParkedLogReads(nowMs: number): void {
+    if (!this.#source.isServing) {
+      for (const { reply } of this.#parkedLogReads.takeAll()) {
+        reply(this.#source.redirection());
+      }
+      return;
+    }
+    for (const read of this.#parkedLogReads.take(
+      this.#source.highWatermark,
+      nowMs,
+      this.#idleOffset,
+    )) {
+      this.#schedule(read);
+    }
+  }
+
+  #schedule({ request, caller, reply }: { request: LogRead; caller: Caller; reply: Reply }): void {
+    scheduleRead(this.#parts, caller, reply, (startedMs) =>
+      this.#needsIndex(request)
+        ? this.#readAfterScans(request, reply)
+        : this.#start(request, reply, startedMs),
+    );
+  }
+
+  #start(request: LogRead, reply: Reply, nowMs: number): undefined {
+    reply(this.#refusalAtStart(request, nowMs) ?? this.#readLog(request));
+  }
+
+  /** Whether the read may meet many idle batches that are not indexed. A client that follows the end of the log does not. */
+  #needsIndex({ form, fromOffset, backwards }: LogRead): boolean {
+    const { idleRuns } = this.#parts;
+    if (form !== "records" || !idleRuns.hasWork) return false;
+    const firstOffset = Math.max(idleRuns.scannedEndOffset, backwards ? 0 : fromOffset);
+    return this.#source.highWatermark - firstOffset > MAX_UNINDEXED_RECORDS;
+  }
+
+  /** The index passes an idle batch far faster than a read does. After a start, a series of reads would otherwise leave it no time. */
+  *#readAfterScans(request: LogRead, reply: Reply): Steps<void> {
+    const { idleRuns, scheduler } = this.#parts;
+    for (let i = 0; i < MAX_SCANS_PER_READ && idleRuns.hasWork; i++) {
+      idleRuns.scan();
+      yield;
+    }
+    this.#start(request, reply, scheduler.nowMs);
+  }
+
+  #refusalAtStart(request: LogRead, nowMs: number): ApiFailure | null {
+    if (!this.#source.isServing) return this.#source.redirection();
+    // Authorized again, because the token or the permission may have been revoked in the meantime.
+    const context = { request: READ_LOG, nowMs };
+    const caller = authorizeLog(
+      request,
+      this.#parts.authentication.authenticate(request.sender, context),
+    );
+    if (caller instanceof ApiRefusal) return caller.reply;
+    const { fromOffset: endOffset, timestampMs = null, confirmedEndOffset } = request;
+    return this.positionRefusal({ endOffset, timestampMs }, confirmedEndOffset);
+  }
+
+  /** Refuses a position that is not one of this log. `barrierEndOffset` is the end of the log after a read barrier. */
+  positionRefusal(
+    { endOffset, timestampMs }: LogPosition,
+    barrierEndOffset?: number,
+  ): Extract<ApiFailure, { kind: "offset-refused" }> | null {
+    const { metadata } = this.#parts;
+    // Without a read barrier, the log can merely be behind the client.
+    const confirmedEndOffset = this.#source.hasBarrier ? barrierEndOffset : undefined;
+    const ownTimestampMs = timestampMs === null ? null : this.#timestampMsAt(endOffset - 1);
+    const message = lostPositionMessage(
+      metadata,
+      { endOffset, timestampMs },
+      { confirmedEndOffset, timestampMs: ownTimestampMs },
+    );
+    if (message === null) return null;
+    // At the start of the log the time comes from a snapshot, which another program may have written. So such a position only counts as cleaned.
+    const isLost = endOffset !== metadata.log.startOffset;
+    const { committedEndOffset, epoch } = metadata;
+    return { kind: "offset-refused", message, isLost, offset: committedEndOffset - 1, epoch };
+  }
+
+  /** The time of the committed batch that contains an offset; null if it is unknown. */
+  #timestampMsAt(offset: number): number | null {
+    const cached = this.#timestampsMs.get(offset);
+    if (cached !== undefined) return cached;
+    const { metadata, budget } = this.#parts;
+    const found = new Past(metadata, budget, metadata.committedEndOffset - 1).timestampMsAt(offset);
+    return found === null ? null : this.#timestampsMs.set(offset, found);
+  }
+
+  #readLog(request: LogRead): LogReply | ApiFailure {
+    const highWatermark = this.#source.highWatermark;
+    const { epoch } = this.#parts.metadata;
+    const { startOffset } = this.#parts.metadata.log;
+    const fromOffset = request.fromOffset < 0 ? startOffset : request.fromOffset;
+    if (fromOffset < startOffset && request.backwards !== true) {
+      const message = `Offset ${fromOffset} is no longer in the log. The log starts at ${startOffset}.`;
+      return { kind: "offset-refused", message, offset: highWatermark - 1, epoch };
+    }
+    const timestampMsAt = (offset: number) => this.#timestampMsAt(offset);
+    return this.#log.read({ ...request, fromOffset, timestampMsAt }, { highWatermark, epoch });
+  }
+}
+
+function authorizeLog(request: LogRead, caller: Caller | ApiRefusal): Caller | ApiRefusal {
+  return caller instanceof ApiRefusal ? caller : (logDenial(request.form, caller) ?? caller);
+}

@@ -1,0 +1,86 @@
+/** Reads of the log that wait for new records. */
+
+import type { Caller } from "../../authorization/caller.ts";
+import type { LogRead, LogReply } from "../../queries/read-log.ts";
+import type { Send } from "../call-entry.ts";
+import type { WaitingRoom } from "./waiting-room.ts";
+
+interface ParkedLogRead {
+  readonly request: LogRead;
+  readonly caller: Caller;
+  readonly deadlineMs: number;
+  /** Whether idle batches leave the read waiting. */
+  readonly awaitsChange?: boolean;
+  readonly reply: Send<LogReply>;
+}
+
+interface Entry {
+  readonly read: ParkedLogRead;
+  leave(): void;
+}
+
+const NONE: readonly ParkedLogRead[] = [];
+
+/** `take` runs after each event, so the lowest offset and the earliest deadline are kept up to date. */
+export class ParkedLogReads {
+  readonly #room: WaitingRoom;
+  readonly #entries: Entry[] = [];
+  #lowestOffset = Number.POSITIVE_INFINITY;
+  #lowestChangeOffset = Number.POSITIVE_INFINITY;
+  #earliestDeadlineMs = Number.POSITIVE_INFINITY;
+
+  constructor(room: WaitingRoom) {
+    this.#room = room;
+  }
+
+  /** Parks a read. Returns false instead if its principal has no room. */
+  add(read: ParkedLogRead): boolean {
+    const leave = this.#room.enter(read.caller.principal, read.request);
+    if (leave !== null) this.#keep({ read, leave });
+    return leave !== null;
+  }
+
+  #keep(entry: Entry): void {
+    const { request, deadlineMs, awaitsChange } = entry.read;
+    this.#entries.push(entry);
+    if (awaitsChange)
+      this.#lowestChangeOffset = Math.min(this.#lowestChangeOffset, request.fromOffset);
+    else this.#lowestOffset = Math.min(this.#lowestOffset, request.fromOffset);
+    this.#earliestDeadlineMs = Math.min(this.#earliestDeadlineMs, deadlineMs);
+  }
+
+  /**
+   * Removes and returns the reads with records below `endOffset` and those past their deadline, in order of arrival. From
+   * `idleOffset` on, the log has only idle batches.
+   */
+  take(endOffset: number, nowMs: number, idleOffset = endOffset): readonly ParkedLogRead[] {
+    const isAwaited = this.#lowestOffset < endOffset || this.#lowestChangeOffset < idleOffset;
+    if (!isAwaited && this.#earliestDeadlineMs > nowMs) return NONE;
+    this.#lowestChangeOffset = Number.POSITIVE_INFINITY;
+    this.#lowestOffset = Number.POSITIVE_INFINITY;
+    this.#earliestDeadlineMs = Number.POSITIVE_INFINITY;
+    const due: ParkedLogRead[] = [];
+    for (const entry of this.#entries.splice(0)) {
+      const { read, leave } = entry;
+      if (
+        read.request.fromOffset >= (read.awaitsChange ? idleOffset : endOffset) &&
+        read.deadlineMs > nowMs
+      )
+        this.#keep(entry);
+      else {
+        leave();
+        due.push(read);
+      }
+    }
+    return due;
+  }
+
+  takeAll(): readonly ParkedLogRead[] {
+    return this.take(Number.POSITIVE_INFINITY, 0);
+  }
+
+  /** Infinity when no read is parked. */
+  nextDeadlineMs(): number {
+    return this.#earliestDeadlineMs;
+  }
+}

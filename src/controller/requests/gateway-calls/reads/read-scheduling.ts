@@ -1,0 +1,41 @@
+/** Queues the reads of the gateway, so that the reads of one principal cannot hold up those of others. */
+
+import type { ApiFailure } from "../../../call-data/api.ts";
+import type { ControllerMetrics } from "../../../engine/reporting/controller-metrics.ts";
+import type { Scheduler } from "../../../engine/scheduling/scheduler.ts";
+import type { Task } from "../../../engine/scheduling/task-queue.ts";
+import type { Caller } from "../../authorization/caller.ts";
+
+type Reply = (reply: ApiFailure) => void;
+
+/** The gateway would repeat a read with REQUEST_TIMED_OUT at once, and look for another leader. */
+const OVERLOADED: ApiFailure = { kind: "throttled", retryAfterMs: 1000 };
+
+/** Queues a read that needs no read barrier. */
+export function scheduleRead(
+  { scheduler, metrics }: { readonly scheduler: Scheduler; readonly metrics: ControllerMetrics },
+  caller: Caller,
+  reply: Reply,
+  run: Task["run"],
+): void {
+  const onOverload = timingOut(metrics, caller, reply);
+  scheduler.schedule({ lane: "read", owner: ownerOf(caller), onOverload, run });
+}
+
+/** The gateway's own reads, such as that for `/readyz`, do not wait behind those of any principal. */
+export function ownerOf(caller: Caller): string {
+  return caller.kind === "gateway" ? "" : caller.principal;
+}
+
+/** Ends a read after `WORK.readBacklogMs`. The gateway combines reads, so those of others may wait for its reply. */
+export function timingOut(
+  metrics: ControllerMetrics,
+  caller: Caller,
+  reply: Reply,
+): Task["onOverload"] {
+  if (caller.kind === "gateway") return undefined;
+  return () => {
+    metrics.exceededLimits["request-rate"] += 1;
+    reply(OVERLOADED);
+  };
+}

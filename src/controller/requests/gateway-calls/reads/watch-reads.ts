@@ -1,0 +1,255 @@
+/**
+ * Executes the reads of watches. A read that finds no event waits here until a change concerns it. The caller is authorized again
+ * after the events are read, so none from after a revocation reaches it.
+ */
+
+import type { Steps } from "../../../../base/steps.ts";
+import { SIZE, WORK } from "../../../../limits/limits.ts";
+import type { Leadership } from "../../../active/leadership.ts";
+import type { ApiFailure } from "../../../call-data/api.ts";
+import { ApiRefusal } from "../../../call-data/api-refusal.ts";
+import type { RequestIdentity } from "../../../call-data/request-identity.ts";
+import { isBehind, type WatchRead, type WatchReply } from "../../../call-data/watch.ts";
+import type { Settings } from "../../../config/settings.ts";
+import type { Caller } from "../../authorization/caller.ts";
+import { Past } from "../../queries/history/past.ts";
+import { isBroker, permissionDenial, watchAction } from "../../queries/read-permissions.ts";
+import { ChangePages } from "../../queries/watch/change-pages.ts";
+import { ImagePages } from "../../queries/watch/image-pages.ts";
+import {
+  type Committed,
+  PartBuilder,
+  type WatchSources,
+} from "../../queries/watch/part-builder.ts";
+import { parsePosition, type WatchPosition } from "../../queries/watch/watch-position.ts";
+import type { Send } from "../call-entry.ts";
+import type { LogReadParts, LogReads } from "./log-reads.ts";
+import { ownerOf, timingOut } from "./read-scheduling.ts";
+import { NO_ROOM, WaitingRoom } from "./waiting-room.ts";
+
+/** The name of the request in the log. */
+const WATCH = "Watch";
+/**
+ * Each broker hears of every other one, so a fleet that starts would wake n brokers n times. A read with only such news therefore
+ * lasts this long for each broker of the fleet, which limits these wakes to 50 per second.
+ */
+const LINGER_MS_PER_BROKER = 20;
+/** The work of checking the two permissions on a watched topic. */
+const UNITS_PER_TOPIC = 3;
+
+type Request = WatchRead & {
+  readonly sender: RequestIdentity | null;
+  /** The read of a heartbeat is always small, and the heartbeat has counted towards the request rate. */
+  readonly isOfHeartbeat?: true;
+};
+
+interface Read {
+  readonly request: Request;
+  readonly caller: Caller;
+  /** Whether a broker reads its own metadata. */
+  readonly isOfBroker: boolean;
+  readonly arrivedMs: number;
+  readonly reply: Send<WatchReply>;
+}
+
+interface WaitingRead extends Read {
+  readonly part: PartBuilder;
+  leave(): void;
+}
+
+interface WatchParts extends LogReadParts {
+  readonly settings: Settings;
+  readonly leadership: Leadership;
+}
+
+/** What watches share with the other reads. */
+interface SharedReading {
+  readonly log: Pick<LogReads, "positionRefusal">;
+  readonly room: WaitingRoom;
+}
+
+export class WatchReads {
+  readonly images = new ImagePages();
+  readonly #parts: WatchParts;
+  readonly #shared: SharedReading;
+  readonly #sources: WatchSources;
+  readonly #roomOfBrokers = new WaitingRoom(WORK.waitingBrokerReads);
+  /** Without those that are queued for their next step. */
+  readonly #waiting: WaitingRead[] = [];
+  /** The lowest position and the earliest deadline of the waiting reads. */
+  #lowestEndOffset = Number.POSITIVE_INFINITY;
+  #earliestDueMs = Number.POSITIVE_INFINITY;
+
+  constructor(parts: WatchParts, shared: SharedReading) {
+    this.#parts = parts;
+    this.#shared = shared;
+    const { budget, settings } = parts;
+    const { clusterId } = settings.document;
+    this.#sources = { clusterId, budget, images: this.images, changes: new ChangePages() };
+  }
+
+  read(request: Request, nowMs: number, reply: Send<WatchReply>): void {
+    const caller = this.#authorize(request, request.isOfHeartbeat ? "authenticate" : "admit");
+    if (caller instanceof ApiRefusal) {
+      reply(caller.reply);
+      return;
+    }
+    const { brokerId, topics } = request.filter;
+    const isOfBroker = brokerId !== null && topics === null && isBroker(caller);
+    const read = { request, caller, isOfBroker, arrivedMs: nowMs, reply };
+    // The gateway has refused an invalid position.
+    const position = request.position === null ? null : parsePosition(request.position);
+    // A new or a replaced leader may know less than the client.
+    if (position === null || this.#isBeyondEnd(position))
+      this.#scheduleAfterBarrier(read, position);
+    else this.#schedule(read, position);
+  }
+
+  /** To be called after each event. */
+  settle(nowMs: number): void {
+    const { metadata, scheduler, readSource } = this.#parts;
+    const { isServing } = readSource;
+    if (isServing && this.nextDeadlineMs() > nowMs) return;
+    this.#lowestEndOffset = Number.POSITIVE_INFINITY;
+    this.#earliestDueMs = Number.POSITIVE_INFINITY;
+    for (const read of this.#waiting.splice(0)) {
+      const isCurrent = read.part.position.endOffset >= metadata.committedEndOffset;
+      if (!isServing) this.#end(read, readSource.redirection());
+      else if (isCurrent && this.#dueMs(read, read.part) > nowMs) this.#keep(read);
+      else scheduler.enqueue({ lane: "read", owner: queueOf(read), run: () => this.#step(read) });
+    }
+    if (isServing) scheduler.work();
+  }
+
+  nextDeadlineMs(): number {
+    const hasCommits = this.#lowestEndOffset < this.#parts.metadata.committedEndOffset;
+    return hasCommits ? 0 : this.#earliestDueMs;
+  }
+
+  #isBeyondEnd({ endOffset, minCommitEndOffset }: WatchPosition): boolean {
+    return Math.max(endOffset, minCommitEndOffset) > this.#parts.metadata.committedEndOffset;
+  }
+
+  #scheduleAfterBarrier(read: Read, position: WatchPosition | null): void {
+    const { readSource, metrics } = this.#parts;
+    readSource.readCommitted({
+      owner: ownerOf(read.caller),
+      onOverload: timingOut(metrics, read.caller, read.reply),
+      describesQuorum: false,
+      run: () => this.#schedule(read, position),
+      onFailed: read.reply,
+    });
+  }
+
+  #schedule(read: Read, position: WatchPosition | null): undefined {
+    const { scheduler, metrics } = this.#parts;
+    const { caller, request, reply } = read;
+    scheduler.schedule({
+      lane: "read",
+      owner: queueOf(read),
+      onOverload: request.isOfHeartbeat ? undefined : timingOut(metrics, caller, reply),
+      run: () => this.#start(read, position),
+    });
+  }
+
+  *#start(read: Read, position: WatchPosition | null): Steps<void> {
+    const { request, caller, isOfBroker, reply } = read;
+    const { readSource } = this.#parts;
+    if (!readSource.isServing) return reply(readSource.redirection());
+    const start = position && this.#checked(read, position);
+    if (start instanceof ApiRefusal) return reply(start.reply);
+    const wasBehind = isBehind(request.position);
+    const size =
+      wasBehind && !request.isOfHeartbeat ? SIZE.watchPartBytes : SIZE.smallWatchPartBytes;
+    const part = new PartBuilder(this.#sources, request.filter, start, size);
+    const committed = this.#committed();
+    yield* part.advance(committed);
+    if (wasBehind || part.isBehind(committed.past) || this.#dueMs(read, part) <= committed.nowMs)
+      return reply(this.#replyOf(read, part, committed));
+    const room = isOfBroker ? this.#roomOfBrokers : this.#shared.room;
+    const leave = room.enter(caller.principal, request);
+    if (leave === null) reply(NO_ROOM);
+    else this.#keep({ ...read, part, leave });
+  }
+
+  /** The position at which the read continues; null for an image. Reports a broker with a lost history as ahead. */
+  #checked({ request, caller }: Read, position: WatchPosition): WatchPosition | ApiRefusal | null {
+    const { metadata, guard, scheduler } = this.#parts;
+    const refusal = this.#shared.log.positionRefusal(position, metadata.committedEndOffset);
+    if (refusal === null)
+      return position.minCommitEndOffset > metadata.committedEndOffset ? null : position;
+    const { brokerId } = request.filter;
+    const isLost =
+      refusal.isLost &&
+      (brokerId === null ||
+        !isBroker(caller) ||
+        guard.withholdWatch(brokerId, position.endOffset, scheduler.nowMs));
+    return isLost ? new ApiRefusal(refusal) : null;
+  }
+
+  /** Advances a waiting read by a few pages, and answers it if it is due. */
+  *#step(read: WaitingRead): Steps<void> {
+    const { part, request } = read;
+    const { log } = this.#shared;
+    const { readSource } = this.#parts;
+    if (!readSource.isServing) return this.#end(read, readSource.redirection());
+    const committed = this.#committed();
+    // Under `quorate follow`, the position may have been beyond the log until now. The next read then gets the refusal.
+    const isLost = log.positionRefusal(part.position) !== null;
+    if (!isLost) yield* part.advance(committed);
+    if (isLost || this.#dueMs(read, part) <= committed.nowMs)
+      return this.#end(read, this.#replyOf(read, part, committed));
+    const caller = part.hasPassedRights ? this.#authorize(request) : null;
+    if (caller instanceof ApiRefusal) this.#end(read, caller.reply);
+    else this.#keep(read);
+  }
+
+  #keep(read: WaitingRead): void {
+    this.#waiting.push(read);
+    this.#lowestEndOffset = Math.min(this.#lowestEndOffset, read.part.position.endOffset);
+    this.#earliestDueMs = Math.min(this.#earliestDueMs, this.#dueMs(read, read.part));
+  }
+
+  #end(read: WaitingRead, reply: WatchReply | ApiFailure): void {
+    read.leave();
+    read.reply(reply);
+  }
+
+  #dueMs({ request, arrivedMs }: Read, { news, isFull }: PartBuilder): number {
+    if (news === "own" || isFull) return 0;
+    if (news === "none") return arrivedMs + request.maxWaitMs;
+    const brokers = this.#parts.leadership.active?.scope.sessions.size ?? 0;
+    return arrivedMs + Math.min(request.maxWaitMs, brokers * LINGER_MS_PER_BROKER);
+  }
+
+  #replyOf(read: Read, part: PartBuilder, { past, epoch }: Committed): WatchReply | ApiFailure {
+    const caller = this.#authorize(read.request);
+    if (caller instanceof ApiRefusal) return caller.reply;
+    return { kind: "watched", ...part.finish(past), offset: past.offset, epoch };
+  }
+
+  #committed(): Committed {
+    const { metadata, budget, scheduler } = this.#parts;
+    const past = new Past(metadata, budget, metadata.committedEndOffset - 1);
+    return { past, epoch: metadata.epoch, nowMs: scheduler.nowMs };
+  }
+
+  #authorize(
+    { sender, filter }: Request,
+    check: "admit" | "authenticate" = "authenticate",
+  ): Caller | ApiRefusal {
+    const { authentication, scheduler, readSource, budget } = this.#parts;
+    // A former leader refuses every token.
+    if (!readSource.isServing) return new ApiRefusal(readSource.redirection());
+    const caller = authentication[check](sender, { request: WATCH, nowMs: scheduler.nowMs });
+    if (caller instanceof ApiRefusal) return caller;
+    budget.spend(UNITS_PER_TOPIC * (filter.topics?.length ?? 0));
+    return permissionDenial(watchAction(filter.topics, caller), caller) ?? caller;
+  }
+}
+
+/** Brokers and their heartbeats do not wait behind the images of others with the same principal. */
+function queueOf({ caller, isOfBroker, request }: Read): string {
+  const role = request.isOfHeartbeat ? " heartbeat" : " broker";
+  return ownerOf(caller) + (isOfBroker ? role : "");
+}

@@ -1,0 +1,60 @@
+/** Recognizes the connections of registered brokers, which the failure detector watches and a limit on connections evicts last. */
+
+import { AclOperation } from "../../../protocol/acl-vocabulary.ts";
+import type { ContactConnection } from "../../../state/brokers/broker-contacts.ts";
+import { onCluster } from "../authorization/authorization.ts";
+import type { ConnectionClient } from "../authorization/callers.ts";
+import type { DecodedRequest, FrameParts } from "./kafka-requests.ts";
+
+/** The fields in which the requests of brokers name their sender. */
+interface Sender {
+  readonly brokerId?: number;
+  readonly brokerEpoch?: bigint;
+  readonly replicaId?: number;
+  readonly replicaState?: { readonly replicaId: number };
+}
+
+/**
+ * True when a client with CLUSTER_ACTION sends a request in the name of a registered broker, or forwards one: an Envelope does
+ * not name its broker. Only the active controller has connections that brokers depend on.
+ */
+export function isFromBroker(
+  { leadership, metadata, callers }: FrameParts,
+  { api, body }: DecodedRequest,
+  client: ConnectionClient,
+): boolean {
+  if (!leadership.isActive || body === null || api === "unregisterBroker") return false;
+  const senderId = senderIdOf(body);
+  const isNamed = senderId >= 0 && metadata.view().broker(senderId) !== null;
+  if (!isNamed && api !== "envelope") return false;
+  return mayActAsBroker(callers, client);
+}
+
+export function mayActAsBroker(callers: FrameParts["callers"], client: ConnectionClient): boolean {
+  const caller = callers.ofConnection(client, { request: "", clientId: "" });
+  return caller.authorize(onCluster(AclOperation.CLUSTER_ACTION), { quiet: true });
+}
+
+/** Shows a request to the failure detector. A client without CLUSTER_ACTION never counts as a broker. */
+export function observeContact(
+  parts: FrameParts,
+  request: DecodedRequest,
+  client: ConnectionClient,
+  connection: ContactConnection,
+): void {
+  const { api, body } = request;
+  const contacts = parts.leadership.active?.scope.detector.contacts;
+  if (contacts === undefined || body === null) return;
+  const isFetch = api === "fetch" || api === "fetchSnapshot";
+  if ((!isFetch && api !== "brokerHeartbeat") || !isFromBroker(parts, request, client)) return;
+  const brokerId = senderIdOf(body);
+  const epoch = Number((body as Sender).brokerEpoch);
+  if (isFetch) contacts.onFetch(connection, brokerId, parts.scheduler.nowMs);
+  else if (parts.metadata.view().broker(brokerId)?.epoch === epoch)
+    contacts.onHeartbeat(connection, brokerId);
+}
+
+/** -1 for a request that names no sender. */
+function senderIdOf({ brokerId = -1, replicaId = -1, replicaState }: Sender): number {
+  return Math.max(brokerId, replicaId, replicaState?.replicaId ?? -1);
+}

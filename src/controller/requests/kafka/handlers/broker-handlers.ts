@@ -1,0 +1,57 @@
+/** Handlers for the requests of brokers: registration, heartbeats, ISR changes, producer ids, log directories. */
+
+import { decideBrokerHeartbeat } from "../../../../state/brokers/decide-broker-heartbeat.ts";
+import {
+  decideBrokerRegistration,
+  isNewIncarnation,
+} from "../../../../state/brokers/decide-broker-registration.ts";
+import { decideAllocateProducerIds } from "../../../../state/brokers/decide-producer-ids.ts";
+import { decideUnregisterBroker } from "../../../../state/brokers/decide-unregister-broker.ts";
+import { comparisonUnits } from "../../../../state/brokers/registration-size.ts";
+import { completionCause } from "../../../../state/operations/operation.ts";
+import { decideAlterPartition } from "../../../../state/partitions/decide-alter-partition.ts";
+import { decideAssignReplicasToDirs } from "../../../../state/partitions/decide-assign-replicas-to-dirs.ts";
+import { afterEndingHold, departureContext } from "../../../active/broker-monitor.ts";
+import { divisibleMutation } from "./divisible-mutation.ts";
+import { type Handlers, inParts, mutation } from "./handler.ts";
+
+export const BROKER_HANDLERS = {
+  alterPartition: divisibleMutation<"alterPartition">("topics", (view, request, { version }) => {
+    const decision = decideAlterPartition(request, view, { version });
+    return { ...decision, cause: completionCause(view, decision.records) };
+  }),
+  brokerRegistration: mutation((view, request, { nowMs }, scope) => {
+    scope.budget.spend(comparisonUnits(view));
+    const { clusterId } = scope.settings.document;
+    const context = () => ({ clusterId, ...departureContext(scope, nowMs) });
+    const register = () =>
+      scope.sessions.apply(decideBrokerRegistration(request, scope.metadata.view(), context()));
+    const endsHold = scope.detector.isAllSilent(view) && isNewIncarnation(request, view, context());
+    return endsHold ? afterEndingHold(scope, nowMs, register) : register();
+  }),
+  // The session is renewed from now, not from the arrival: a broker sends no further heartbeat while this one waits.
+  brokerHeartbeat: mutation((view, request, { nowMs, responder }, scope) => {
+    const context = departureContext(scope, nowMs);
+    const decision = scope.sessions.apply(decideBrokerHeartbeat(request, view, context));
+    const accepted = decision.sessionChanges.find((change) => change.kind === "heartbeat");
+    if (accepted === undefined) return decision;
+    const { broker, metadataOffset } = accepted;
+    const { sessions, metadata } = scope;
+    sessions.stalls.onHeartbeat(broker, metadataOffset, metadata.committedEndOffset, nowMs);
+    // A broker on HTTP has no connection whose end would show that its process is gone.
+    if (decision.response.shouldShutDown && responder.transport === "http") sessions.onGone(broker);
+    return decision;
+  }),
+  unregisterBroker: mutation((_view, request, _context, scope) =>
+    inParts(
+      scope,
+      scope.sessions.applyParts(
+        decideUnregisterBroker(request, () => scope.metadata.view(), scope),
+      ),
+    ),
+  ),
+  allocateProducerIds: mutation((view, request) => decideAllocateProducerIds(request, view)),
+  assignReplicasToDirs: divisibleMutation<"assignReplicasToDirs">("directories", (view, request) =>
+    decideAssignReplicasToDirs(request, view),
+  ),
+} satisfies Handlers;

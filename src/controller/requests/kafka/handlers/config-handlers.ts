@@ -1,0 +1,94 @@
+/** Handlers for the configs of topics, brokers, client metrics and groups. */
+
+import { assert } from "../../../../base/assert.ts";
+import type { Steps } from "../../../../base/steps.ts";
+import { AclOperation } from "../../../../protocol/acl-vocabulary.ts";
+import type { RequestOf } from "../../../../protocol/apis.ts";
+import {
+  BROKER_LOGGER,
+  type ConfigPermissions,
+  sortResources,
+} from "../../../../state/configs/config-resources.ts";
+import { decideAlterConfigs } from "../../../../state/configs/decide-alter-configs.ts";
+import type { AlterConfigsContext } from "../../../../state/configs/decide-alterations.ts";
+import { decideIncrementalAlterConfigs } from "../../../../state/configs/decide-incremental-alter-configs.ts";
+import { describeConfigs } from "../../../../state/configs/describe-configs.ts";
+import type { Decision } from "../../../../state/model/decision.ts";
+import type { MetadataView } from "../../../../state/model/metadata-view.ts";
+import { clearingElrsFirst } from "../../../../state/partitions/clear-elrs.ts";
+import { refusedWhenAborted } from "../../../quorum/not-controller.ts";
+import {
+  type Handler,
+  type Handlers,
+  inParts,
+  LINEARIZABLE,
+  localRead,
+  mutation,
+  type RequestContext,
+} from "./handler.ts";
+
+export const CONFIG_HANDLERS = {
+  alterConfigs: alteration("alterConfigs", decideAlterConfigs, ({ resources }) => resources),
+  incrementalAlterConfigs: alteration(
+    "incrementalAlterConfigs",
+    decideIncrementalAlterConfigs,
+    // Logger levels belong to a single node, not to the metadata.
+    ({ resources }) => resources.filter(({ resourceType }) => resourceType !== BROKER_LOGGER),
+  ),
+  describeConfigs: localRead((view, request, { caller }) => describeConfigs(request, view, caller)),
+} satisfies Handlers;
+
+const MAX_SORTED_AHEAD = 100;
+
+type AlterApi = "alterConfigs" | "incrementalAlterConfigs";
+
+/**
+ * A mutation for the active controller. When no resource is left to decide, any controller responds immediately.
+ */
+function alteration<N extends AlterApi>(
+  _api: N,
+  decide: (
+    request: RequestOf<N>,
+    view: MetadataView,
+    context: AlterConfigsContext,
+  ) => Steps<Decision<object>>,
+  resourcesOf: (request: RequestOf<N>) => RequestOf<N>["resources"],
+): Handler<N> {
+  const contextOf = ({ caller }: RequestContext): AlterConfigsContext => ({
+    permissions: caller,
+    forwarded: caller.kind === "connection" && caller.forwardedBy !== null,
+  });
+  const decideWhenActive = mutation<N>(function* (view, request, context, scope) {
+    const decision = yield* scope.policies.enforcing(view, context, (policies) =>
+      decide(request, view, { ...contextOf(context), policies }),
+    );
+    return yield* inParts(scope, clearingElrsFirst(view, decision));
+  }, LINEARIZABLE);
+  return function* handleAlteration(parts, request, context) {
+    const { caller, responder } = context;
+    // Authorizing many resources is work that the limits on changes have to see.
+    if (parts.leadership.isActive && request.resources.length > MAX_SORTED_AHEAD) {
+      yield* decideWhenActive(parts, request, context) ?? [];
+      return;
+    }
+    const permissions: ConfigPermissions = {
+      authorize: (action) => caller.authorize(action, { quiet: true }),
+    };
+    const sorting = sortResources(resourcesOf(request), permissions);
+    const { accepted } = yield* refusedWhenAborted(sorting, responder);
+    if (accepted.length > 0) {
+      yield* decideWhenActive(parts, request, context) ?? [];
+      return;
+    }
+    // A permission can be granted between two steps, but this path cannot write.
+    const denying: ConfigPermissions = {
+      authorize: (action) =>
+        caller.authorize(action) && action.operation !== AclOperation.ALTER_CONFIGS,
+    };
+    const view = parts.metadata.committedView();
+    const deciding = decide(request, view, { ...contextOf(context), permissions: denying });
+    const { records, response } = yield* refusedWhenAborted(deciding, responder);
+    assert(records.length === 0, "A refused change of configs has records");
+    responder.respond(response, null);
+  };
+}

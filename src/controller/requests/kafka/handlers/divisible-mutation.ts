@@ -1,0 +1,96 @@
+/** Changes of brokers that are not atomic: a large request is decided and appended in parts. */
+
+import { ErrorCode } from "../../../../base/error-code.ts";
+import { MalformedError } from "../../../../base/malformed-error.ts";
+import type { Uuid } from "../../../../base/uuid.ts";
+import { WorkCost } from "../../../../base/work-budget.ts";
+import type { RequestOf } from "../../../../protocol/apis.ts";
+import type { NewRecord } from "../../../../protocol/metadata-record.ts";
+import type { DivisibleApi } from "../../../../protocol/request-frame.ts";
+import { type Decision, responseOnly } from "../../../../state/model/decision.ts";
+import type { MetadataView } from "../../../../state/model/metadata-view.ts";
+import { type Handler, inParts, mutation, type RequestContext } from "./handler.ts";
+
+/** Entries of a response that belong to one directory or topic. */
+interface Group {
+  readonly id?: Uuid;
+  readonly topicId?: Uuid;
+  readonly topics?: Group[];
+  readonly partitions?: object[];
+}
+
+/** The entries of a response stay in memory until the last part. A broker has far fewer partitions. */
+const MAX_ENTRIES = 1_000_000;
+
+type PartResponse = { readonly errorCode?: number | undefined };
+
+/**
+ * Each part is decided on the state after the previous one, and other changes may come in between. The response is sent when
+ * the last part is committed. `groupsName` is the array of the response.
+ */
+export function divisibleMutation<N extends DivisibleApi>(
+  groupsName: "topics" | "directories",
+  decide: (
+    view: MetadataView,
+    request: RequestOf<N>,
+    context: RequestContext,
+  ) => Decision<PartResponse>,
+): Handler<N> {
+  return mutation<N>((view, request, context, scope) => {
+    const { moreParts } = context;
+    if (moreParts === undefined) return decide(view, request, context);
+    return inParts(scope, decidingParts(moreParts));
+
+    function* decidingParts(
+      parts: Iterator<object>,
+    ): Generator<readonly NewRecord[], Decision<object>, undefined> {
+      const groups: Group[] = [];
+      let entries = 0;
+      for (let part: object | null = request; part !== null; part = nextPart(parts)) {
+        if (part instanceof MalformedError || entries > MAX_ENTRIES) {
+          return responseOnly({ errorCode: ErrorCode.INVALID_REQUEST });
+        }
+        scope.budget.spend(WorkCost.REQUEST_PART);
+        const { records, response } = decide(scope.metadata.view(), part as RequestOf<N>, context);
+        if (response.errorCode) return responseOnly(response);
+        const answered = (response as Record<string, Group[] | undefined>)[groupsName] ?? [];
+        entries += entryCount(answered);
+        appendGroups(groups, answered);
+        yield records;
+      }
+      return responseOnly({ [groupsName]: groups });
+    }
+  });
+}
+
+function entryCount(groups: readonly Group[] = []): number {
+  let count = groups.length;
+  for (const { topics, partitions } of groups)
+    count += entryCount(topics) + (partitions?.length ?? 0);
+  return count;
+}
+
+/** Null after the last part. */
+function nextPart(parts: Iterator<object>): object | null {
+  try {
+    const { done, value } = parts.next();
+    return done === true ? null : value;
+  } catch (error) {
+    if (error instanceof MalformedError) return error;
+    throw error;
+  }
+}
+
+/** Appends the groups of a part. Its first group may continue the last one of the previous part. */
+function appendGroups(groups: Group[], added: readonly Group[]): void {
+  const last = groups.at(-1);
+  const [first, ...others] = added;
+  if (first === undefined) return;
+  if (last === undefined || last.id !== first.id || last.topicId !== first.topicId) {
+    groups.push(first);
+  } else {
+    appendGroups(last.topics ?? [], first.topics ?? []);
+    last.partitions?.push(...(first.partitions ?? []));
+  }
+  groups.push(...others);
+}

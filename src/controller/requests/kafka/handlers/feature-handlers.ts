@@ -1,0 +1,71 @@
+/** Handlers for feature levels and for unregistering controllers. */
+
+import type { RequestOf } from "../../../../protocol/apis.ts";
+import type { Voter } from "../../../../raft/membership/voter-set.ts";
+import { decideUnregisterController } from "../../../../state/brokers/decide-unregister-controller.ts";
+import { decideUpdateFeatures } from "../../../../state/features/decide-update-features.ts";
+import { KRAFT_FEATURE, KRAFT_VERSION } from "../../../../state/features/features.ts";
+import { identifyStaticVoters } from "../../../quorum/membership/quorum-upgrade.ts";
+import {
+  type Handler,
+  type HandlerParts,
+  type Handlers,
+  LINEARIZABLE,
+  mutation,
+} from "./handler.ts";
+
+/** Replaces the timeout of the request, which an Apache controller ignores too. */
+const TIMEOUT_MS = 60_000;
+
+const updateFeatures: Handler<"updateFeatures"> = (parts, given, context) => {
+  const request = { ...given, timeoutMs: TIMEOUT_MS };
+  if (!parts.leadership.isActive || !upgradesQuorum(parts, request))
+    return updating(parts, null)(parts, request, context);
+  identifyStaticVoters(parts, (voters) => {
+    const run = (nowMs: number) => updating(parts, voters)(parts, request, { ...context, nowMs });
+    parts.scheduler.enqueue({ lane: "client", owner: context.caller.principal, run });
+  });
+  return undefined;
+};
+
+/** Of several updates of one feature the last one counts. */
+function upgradesQuorum({ replica }: HandlerParts, request: RequestOf<"updateFeatures">): boolean {
+  const update = request.featureUpdates.findLast(({ feature }) => feature === KRAFT_FEATURE);
+  return replica.kraftVersion === 0 && update?.maxVersionLevel === KRAFT_VERSION;
+}
+
+/** `identified` is the result of `identifyStaticVoters`, or null for a request that does not upgrade the quorum. */
+function updating(
+  { replica, scheduler }: HandlerParts,
+  identified: readonly Voter[] | string | null,
+): Handler<"updateFeatures"> {
+  return mutation<"updateFeatures">(function* (view, request, { version }, { settings, voters }) {
+    // Another request may have upgraded the quorum meanwhile.
+    let upgrade = replica.kraftVersion === 0 ? identified : null;
+    if (upgrade !== null && !replica.hasCommittedVoters)
+      upgrade = "The last election is not committed yet. Retry later.";
+    const decision = yield* decideUpdateFeatures(request, view, {
+      version,
+      controllerId: settings.controllerId,
+      voterIds: voters().map(({ id }) => id),
+      quorumUpgradeProblem: typeof upgrade === "string" ? upgrade : null,
+      minInsyncReplicas: settings.config.properties.get("min.insync.replicas") ?? "1",
+    });
+    // The response waits for the records of the decision, which follow the control batch.
+    if (upgrade !== null && typeof upgrade !== "string" && decision.records.length > 0)
+      replica.upgradeVoters(upgrade, scheduler.nowMs);
+    return decision;
+  }, LINEARIZABLE);
+}
+
+export const FEATURE_HANDLERS = {
+  updateFeatures,
+  unregisterController: mutation(
+    (view, request, _context, { settings, voters }) =>
+      decideUnregisterController(request, view, {
+        activeId: settings.controllerId,
+        voterIds: voters().map(({ id }) => id),
+      }),
+    LINEARIZABLE,
+  ),
+} satisfies Handlers;

@@ -1,0 +1,215 @@
+/** Handlers for AddRaftVoter, RemoveRaftVoter and UpdateRaftVoter (KIP-853). */
+
+import { ErrorCode } from "../../../../base/error-code.ts";
+import { Refusal } from "../../../../base/refusal.ts";
+import { ZERO_UUID } from "../../../../base/uuid.ts";
+import { APIS, type RequestOf } from "../../../../protocol/apis.ts";
+import { causeRecord } from "../../../../protocol/batch-cause.ts";
+import { type Endpoint, endpointOn } from "../../../../raft/membership/voter-set.ts";
+import type { VoterChange } from "../../../../raft/voter-change.ts";
+import { errorFields, responseOnly } from "../../../../state/model/decision.ts";
+import type { ActiveController } from "../../../active/active-controller.ts";
+import { clipped } from "../../../engine/reporting/event-lines.ts";
+import { isHosted } from "../../../quorum/hosted-quorum.ts";
+import { leaderEndpointOn } from "../../../quorum/leader-endpoint.ts";
+import {
+  completedChange,
+  confirmVoters,
+  plannedVoters,
+} from "../../../quorum/membership/voter-changes.ts";
+import { refuseAsNotController } from "../../../quorum/not-controller.ts";
+import type { Responder } from "../../../quorum/responder.ts";
+import { voterChangeRefusal } from "../../authorization/voter-rights.ts";
+import { causeOf, type HandlerParts, type Handlers, type RequestContext } from "./handler.ts";
+
+interface ChangeRequest {
+  readonly clusterId: string | null;
+  readonly voterId: number;
+  readonly voterDirectoryId: string;
+  readonly listeners?: readonly Endpoint[];
+  /** False: the response follows the append. */
+  readonly ackWhenCommitted?: boolean;
+}
+
+/** From the append. As in Kafka, the timeout of AddRaftVoter has no effect. */
+const COMMIT_TIMEOUT_MS = 30_000;
+/** Each voter is part of one record, which every replica and every snapshot holds. */
+const MAX_LISTENERS = 16;
+const MAX_NAME_LENGTH = 255;
+
+export const VOTER_HANDLERS = {
+  addRaftVoter: (parts, request, context) => handleChange(parts, "add", request, context),
+  removeRaftVoter: (parts, request, context) => handleChange(parts, "remove", request, context),
+  updateRaftVoter: handleUpdate,
+} satisfies Handlers;
+
+function handleUpdate(
+  parts: HandlerParts,
+  request: RequestOf<"updateRaftVoter">,
+  context: RequestContext,
+): undefined {
+  const { replica } = parts;
+  const finish = (errorCode: number): void => {
+    const { leaderId, epoch: leaderEpoch } = replica;
+    const { host = "", port = 0 } = leaderEndpointOn(parts, context.listenerName, leaderId) ?? {};
+    // An Apache controller exits on INVALID_REQUEST, and retries after these two.
+    const retried: Record<number, number> = {
+      [ErrorCode.INVALID_REQUEST]: ErrorCode.REQUEST_TIMED_OUT,
+      [ErrorCode.NOT_CONTROLLER]: ErrorCode.NOT_LEADER_OR_FOLLOWER,
+    };
+    const currentLeader = { leaderId, leaderEpoch, host, port };
+    context.responder.respond({ errorCode: retried[errorCode] ?? errorCode, currentLeader }, null);
+  };
+  const responder: Responder = {
+    transport: "kafka",
+    respond: (body) => finish((body as { errorCode?: number }).errorCode ?? ErrorCode.NONE),
+    refuse: finish,
+  };
+  if (request.currentLeaderEpoch < replica.epoch) finish(ErrorCode.FENCED_LEADER_EPOCH);
+  else if (request.currentLeaderEpoch > replica.epoch) finish(ErrorCode.UNKNOWN_LEADER_EPOCH);
+  // Apache's static voters report their directory ids to each leader, until one accepts them.
+  else if (replica.isLeader && replica.kraftVersion === 0) finish(ErrorCode.NONE);
+  else {
+    const change = { ...request, ackWhenCommitted: false };
+    handleChange(parts, "update", change, { ...context, responder });
+  }
+}
+
+function handleChange(
+  parts: HandlerParts,
+  kind: VoterChange["kind"],
+  request: ChangeRequest,
+  context: RequestContext,
+): undefined {
+  const { leadership, replica, scheduler } = parts;
+  const { caller, responder } = context;
+  const { active } = leadership;
+  if (active === null) {
+    refuseAsNotController(replica, responder);
+    return;
+  }
+  if (parts.settings.config.hasFixedVoters) {
+    respondWith(active, FIXED_VOTERS, context);
+    return;
+  }
+  const { voterId: id, voterDirectoryId: directoryId, listeners = [] } = request;
+  const endpoints = listeners.map(({ name, host, port }) => ({ name, host, port }));
+  const given = { kind, voter: { id, directoryId, endpoints } };
+  const change = isFromGateway(context) ? completedChange(parts, given, context.nowMs) : given;
+  if (change instanceof Refusal) {
+    respondWith(active, change, context);
+    return;
+  }
+  const next =
+    voterChangeRefusal(parts.settings.config, caller) ??
+    invalidity(parts, change, request) ??
+    hostedQuorumRefusal(parts, kind, context) ??
+    plannedVoters(parts, change, context.nowMs);
+  if (next instanceof Refusal) {
+    respondWith(active, next, context);
+    return;
+  }
+  const voters = replica.voters();
+  confirmVoters(parts, change, next, (silence) => {
+    // An append must not fall between the steps of another decision.
+    const run = (nowMs: number): undefined => {
+      // The responses confirm `next` only. Another change may have been committed while they were awaited.
+      const isOvertaken = replica.voters() !== voters;
+      if (leadership.active !== active) refuseAsNotController(replica, responder);
+      else if (silence !== null || isOvertaken) respondWith(active, silence ?? OVERTAKEN, context);
+      else append(parts, active, { change, request }, { ...context, nowMs });
+    };
+    scheduler.enqueue({ lane: "client", owner: caller.principal, run });
+  });
+}
+
+/** Calling a controller of a hosted quorum creates it. Only the gateway may therefore add a voter or change its address. */
+function hostedQuorumRefusal(
+  { settings }: HandlerParts,
+  kind: VoterChange["kind"],
+  context: RequestContext,
+): Refusal | null {
+  if (kind === "remove" || !isHosted(settings.document) || isFromGateway(context)) return null;
+  const message = "The host of this quorum creates its controllers. Use `quorate voter add`.";
+  return new Refusal(ErrorCode.INVALID_REQUEST, message);
+}
+
+const FIXED_VOTERS = new Refusal(
+  ErrorCode.INVALID_REQUEST,
+  "The voters of this quorum are fixed, by `quorate start` or by quorate.voters.fixed=true.",
+);
+
+function isFromGateway({ responder }: RequestContext): boolean {
+  return responder.transport === "http";
+}
+
+const OVERTAKEN = new Refusal(
+  ErrorCode.REQUEST_TIMED_OUT,
+  "Another request has changed the voters. Retry if this change is still needed.",
+);
+
+function append(
+  { replica, metadata }: HandlerParts,
+  active: ActiveController,
+  { change, request }: { readonly change: VoterChange; readonly request: ChangeRequest },
+  context: RequestContext,
+): void {
+  const { api, caller, responder, responseRecords, nowMs } = context;
+  const refusal = replica.changeVoters(change, nowMs);
+  if (refusal !== null) {
+    const isOwnRemoval = refusal.errorCode === ErrorCode.NOT_CONTROLLER;
+    const successor = isOwnRemoval ? active.transfer.bestSuccessor(nowMs) : undefined;
+    if (successor === undefined) respondWith(active, refusal, context);
+    else active.transfer.begin(successor, nowMs, responder);
+    return;
+  }
+  const cause = causeRecord(causeOf(caller, APIS[api].name, isFromGateway(context)));
+  const decision = { records: [cause], atomic: true, response: { errorMessage: null } };
+  if (request.ackWhenCommitted !== false) {
+    const options = { deadlineMs: nowMs + COMMIT_TIMEOUT_MS, linearizable: true, responseRecords };
+    active.pipeline.write(decision, responder, options);
+    return;
+  }
+  active.pipeline.append(decision);
+  const asOf = { offset: metadata.log.endOffset - 1, epoch: replica.epoch, isChanged: true };
+  responder.respond(decision.response, asOf);
+}
+
+/**
+ * A temporary refusal waits for nothing, because the quorum may be unable to commit. A new leader has the client repeat its
+ * request instead: it may have been elected to remove its predecessor.
+ */
+function respondWith(active: ActiveController, refusal: Refusal, context: RequestContext): void {
+  const { responder, nowMs } = context;
+  const response = errorFields(refusal);
+  if (refusal.errorCode !== ErrorCode.REQUEST_TIMED_OUT)
+    active.pipeline.write(responseOnly(response), responder, { deadlineMs: 0, linearizable: true });
+  else if (active.isNew(nowMs))
+    responder.refuse(ErrorCode.NOT_CONTROLLER, refusal.message ?? "", true);
+  else responder.respond(response, null);
+}
+
+function invalidity(
+  { settings: { document, membership } }: HandlerParts,
+  { kind, voter }: VoterChange,
+  { clusterId }: ChangeRequest,
+): Refusal | null {
+  if (clusterId !== null && clusterId !== document.clusterId) {
+    const message = `The cluster id is ${document.clusterId}, not ${clipped(clusterId)}.`;
+    return new Refusal(ErrorCode.INCONSISTENT_CLUSTER_ID, message);
+  }
+  const invalid = (message: string) => new Refusal(ErrorCode.INVALID_REQUEST, message);
+  if (voter.id < 0 || voter.directoryId === ZERO_UUID)
+    return invalid("Invalid voter: the id must not be negative, and the directory id not zero.");
+  if (kind === "remove") return null;
+  const { endpoints } = voter;
+  const isUsable = ({ name, host, port }: Endpoint): boolean =>
+    port > 0 && [name, host].every(({ length }) => length > 0 && length <= MAX_NAME_LENGTH);
+  if (endpoints.length > MAX_LISTENERS || !endpoints.every(isUsable)) {
+    return invalid(
+      `Invalid listeners: at most ${MAX_LISTENERS} are allowed, each with a port, and a name and a host of 1 to ${MAX_NAME_LENGTH} characters.`,
+    );
+  }
+  if (endpointOn(membership.listenerName, voter) !== undefined) return null;
+  return invalid(`Invalid listeners: the voters use ${membership.listenerName}, which is missing.`);
+}

@@ -1,0 +1,125 @@
+/** A request of a Kafka API, from any transport. Its API selects the permission, the place in the queue and the handler. */
+
+import { ErrorCode } from "../../../base/error-code.ts";
+import { Refusal } from "../../../base/refusal.ts";
+import type { Steps } from "../../../base/steps.ts";
+import { WorkCost } from "../../../base/work-budget.ts";
+import { requestMemoryBytes } from "../../../limits/memory-budget.ts";
+import { APIS } from "../../../protocol/apis.ts";
+import { refusedWhenAborted } from "../../quorum/not-controller.ts";
+import type { Responder } from "../../quorum/responder.ts";
+import { authorizationRefusal, isBrokerApi } from "../authorization/authorization.ts";
+import type { Caller } from "../authorization/caller.ts";
+import { changedResources, isAudited } from "../dispatch/changed-resources.ts";
+import type { Heartbeat, Request, Scheduling, Turn } from "../dispatch/request.ts";
+import type { HandlerParts, RequestContext } from "./handlers/handler.ts";
+import { schedulingOf } from "./handlers/request-scheduling.ts";
+import { itemCount } from "./request-size.ts";
+import { handlerOf } from "./served-apis.ts";
+
+/** A request as its transport has received it. */
+interface Received
+  extends Pick<Request, "sender" | "responder">,
+    Pick<RequestContext, "api" | "version" | "moreParts"> {
+  readonly body: object;
+  /** The controller listener of the connection, if the request has come directly from one. */
+  readonly listener?: string | null;
+  /** The size of the encoded request, which stays in memory with the decoded one. */
+  readonly frameBytes: number;
+  /** A read that waits is dropped when this connection is closed. */
+  readonly connection?: { readonly isClosed: boolean } | undefined;
+  /** Validates the access token of the connection again, if it has one. Returns false after closing the connection. */
+  readonly checkToken?: (() => boolean) | undefined;
+}
+
+const TOKEN_REVOKED = new Refusal(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
+
+export class KafkaApiRequest implements Request {
+  readonly name: string;
+  readonly scheduling: Scheduling | null;
+  readonly sender: Request["sender"];
+  readonly responder: Responder;
+  readonly isAudited: boolean;
+  readonly isEssential: boolean;
+  heartbeat: Heartbeat | undefined;
+  protected readonly parts: HandlerParts;
+  protected body: object;
+  readonly #received: Received;
+
+  constructor(parts: HandlerParts, received: Received) {
+    const { api, body } = received;
+    this.name = APIS[api].name;
+    this.scheduling = schedulingOf(api);
+    this.sender = received.sender;
+    this.responder = received.responder;
+    this.isAudited = isAudited(api);
+    this.isEssential = isBrokerApi(api);
+    this.heartbeat = api === "brokerHeartbeat" ? (body as Heartbeat) : undefined;
+    this.parts = parts;
+    this.body = body;
+    this.#received = received;
+  }
+
+  memoryBytes(): number {
+    return this.#received.frameBytes + requestMemoryBytes(this.body);
+  }
+
+  /** Computes the HMACs of all delegation tokens if the request presents an unknown one. */
+  load(caller: Caller): Steps<void> | undefined {
+    const { settings, metadata } = this.parts;
+    const hmac = this.#presentedHmac(caller);
+    const loading = hmac && settings.tokenHmacs?.loadingFor(hmac, metadata.view());
+    return loading && refusedWhenAborted(loading, this.responder);
+  }
+
+  resources(caller: Caller | null): readonly string[] {
+    if (caller === null) return [];
+    return changedResources(this.#received.api, this.body, this.#delegationTokenId(caller));
+  }
+
+  authorize({ caller, responder }: Turn): boolean {
+    const { api, checkToken } = this.#received;
+    const { metrics, budget } = this.parts;
+    metrics.countRequest(api);
+    // The token may have been revoked while the request waited for its turn.
+    const isRevoked = this.scheduling !== null && checkToken?.() === false;
+    const refusal = isRevoked ? TOKEN_REVOKED : authorizationRefusal(api, caller);
+    if (refusal === null) return true;
+    responder.refuse(refusal.errorCode, refusal.message ?? "", true);
+    // A refusal repeats each item of the request.
+    budget.spend(Math.min(WorkCost.REFUSED_ITEM * itemCount(this.body), budget.units));
+    return false;
+  }
+
+  /** `responseRecords` is given for an HTTP change with an idempotency key. */
+  decide(
+    { caller, responder, nowMs, receivedMs }: Turn,
+    responseRecords?: RequestContext["responseRecords"],
+  ): Steps<void> | undefined {
+    const { api, version, moreParts, connection, listener } = this.#received;
+    if (this.scheduling?.lane === "read" && connection?.isClosed === true) return undefined;
+    const context = {
+      api,
+      version,
+      listenerName: listener ?? this.parts.settings.membership.listenerName,
+      moreParts,
+      caller,
+      responder,
+      nowMs,
+      receivedMs,
+      responseRecords,
+    };
+    return handlerOf(api)(this.parts, this.body as never, context);
+  }
+
+  /** The id of the delegation token that the request renews or expires. */
+  #delegationTokenId(caller: Caller): string | undefined {
+    const { settings, metadata } = this.parts;
+    const hmac = this.#presentedHmac(caller);
+    return hmac && settings.tokenHmacs?.find(hmac, metadata.view())?.tokenId;
+  }
+
+  #presentedHmac({ mayRequestTokens }: Caller): Uint8Array | undefined {
+    return mayRequestTokens ? (this.body as { readonly hmac?: Uint8Array }).hmac : undefined;
+  }
+}

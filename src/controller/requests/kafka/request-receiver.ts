@@ -1,0 +1,156 @@
+/** Decodes the requests of Kafka connections within the work budget, authenticates their connection, and passes them on. */
+
+import { attempt, MalformedError } from "../../../base/malformed-error.ts";
+import { Refusal } from "../../../base/refusal.ts";
+import { WorkCost } from "../../../base/work-budget.ts";
+import { ConnectionRank } from "../../../limits/connection-limit.ts";
+import { APIS, type ApiName } from "../../../protocol/apis.ts";
+import type { SendOrder } from "../../../raft/raft-outbox.ts";
+import type { TokenOwner } from "../authorization/callers.ts";
+import { isFromBroker, observeContact } from "./broker-connections.ts";
+import { connectionToken, TOKEN_INVALID } from "./connection-tokens.ts";
+import { pipeliningCost } from "./handlers/request-scheduling.ts";
+import type { KafkaConnection, ResponseSlot, UndecodedRequest } from "./kafka-connection.ts";
+import {
+  type FrameParts,
+  handleFrame,
+  readFrame,
+  responseWithoutMetadata,
+} from "./kafka-requests.ts";
+import type { VoterConnections } from "./voter-connections.ts";
+
+interface ReceiverOptions {
+  readonly voters: VoterConnections;
+  /** Null until the controller is formatted, and while it recovers. */
+  readonly parts: () => FrameParts | null;
+  respond(
+    connection: KafkaConnection,
+    slot: ResponseSlot,
+    bytes: Uint8Array,
+    sendOrder?: SendOrder,
+  ): void;
+  /** The connection has sent a request of a registered broker. */
+  onBroker(connection: KafkaConnection): void;
+  close(connection: KafkaConnection, reason: string): void;
+}
+
+/** Smaller requests, such as heartbeats and fetches, are decoded even if the work budget is spent. */
+const LARGE_FRAME_BYTES = 1024;
+
+export class RequestReceiver {
+  readonly #options: ReceiverOptions;
+
+  constructor(options: ReceiverOptions) {
+    this.#options = options;
+  }
+
+  /** Handles a complete frame now or in a later event. The frames of one connection keep their order. */
+  receive(connection: KafkaConnection, frame: Uint8Array): void {
+    const slot = connection.reserve(frame.length);
+    if (slot === null) {
+      this.#options.close(connection, "too many requests are waiting for responses");
+      return;
+    }
+    const isPipelined = connection.inFlight > 1 && connection.rank < ConnectionRank.VOTER;
+    const request = { frame, slot, isPipelined };
+    const parts = this.#options.parts();
+    if (parts === null) {
+      this.#respondWithoutMetadata(connection, request);
+      return;
+    }
+    const { scheduler } = parts;
+    const isLarge = frame.length >= LARGE_FRAME_BYTES;
+    // The token of a connection, and the permission to send an Envelope, must reflect every acknowledged revocation.
+    const needsState =
+      scheduler.isAdmissionBehind && (connection.credentials !== null || isEnvelope(frame));
+    const needsTurn =
+      connection.undecoded.length > 0 ||
+      (isLarge && needsState) ||
+      ((isLarge || isPipelined) && scheduler.isExhausted);
+    if (!needsTurn && !needsState) {
+      this.#decode(parts, connection, request);
+      return;
+    }
+    // The connection keeps the frame, so that its memory is counted, and is freed when the connection closes.
+    connection.undecoded.push(request);
+    const run = (): undefined => {
+      this.#decodeNext(connection);
+    };
+    if (needsTurn) scheduler.schedule({ lane: "receipt", owner: connection.client.principal, run });
+    else scheduler.afterAdmissionChange(run);
+  }
+
+  #decodeNext(connection: KafkaConnection): void {
+    const request = connection.undecoded.shift();
+    const parts = this.#options.parts();
+    if (request !== undefined && parts !== null) this.#decode(parts, connection, request);
+  }
+
+  #decode(parts: FrameParts, connection: KafkaConnection, request: UndecodedRequest): void {
+    const { budget, scheduler } = parts;
+    const { length } = request.frame;
+    const decoding = length < LARGE_FRAME_BYTES ? 0 : (WorkCost.REQUEST_KILOBYTE * length) / 1024;
+    // The largest requests are decoded in parts, which count for themselves.
+    budget.spend(Math.min(decoding, budget.units / 2));
+    const api = this.#submit(parts, connection, request);
+    const pipelining = request.isPipelined && api !== null ? pipeliningCost(api) : 0;
+    budget.spend(pipelining);
+    scheduler.charge(decoding + pipelining);
+  }
+
+  /** Returns the API of the request, or null after closing the connection. */
+  #submit(
+    parts: FrameParts,
+    connection: KafkaConnection,
+    { frame, slot }: UndecodedRequest,
+  ): ApiName | null {
+    const { voters, respond, onBroker, close } = this.#options;
+    const { nowMs } = parts.scheduler;
+    const token = this.#tokenOf(parts, connection);
+    if (token instanceof Refusal) return null;
+    const decoded = attempt(() => readFrame(frame));
+    if (decoded instanceof MalformedError) {
+      close(connection, decoded.message);
+      return null;
+    }
+    const sender = token === null ? connection.client : { ...connection.client, ...token };
+    const { request, voterClaim } = voters.check(parts.replica, connection, decoded, nowMs);
+    const responder = handleFrame(parts, request, {
+      sender,
+      voterClaim,
+      connection,
+      checkToken: () => !(this.#tokenOf(parts, connection) instanceof Refusal),
+      reply: (bytes, sendOrder) => respond(connection, slot, bytes, sendOrder),
+    });
+    if (slot.bytes === null) slot.responder = responder;
+    if (connection.rank < ConnectionRank.BROKER && isFromBroker(parts, request, sender))
+      onBroker(connection);
+    if (!connection.isClosed && connection.rank < ConnectionRank.VOTER)
+      observeContact(parts, request, sender, connection);
+    return request.api;
+  }
+
+  /** See `connectionToken`. Closes the connection if its token is refused. */
+  #tokenOf(parts: FrameParts, connection: KafkaConnection): TokenOwner | Refusal | null {
+    const token = connectionToken(parts, connection, parts.scheduler.nowMs);
+    if (token instanceof Refusal && !connection.isClosed)
+      this.#options.close(connection, token.message ?? TOKEN_INVALID);
+    return token;
+  }
+
+  /** The closed connection tells a voter at once that its request of Raft has failed. */
+  #respondWithoutMetadata(connection: KafkaConnection, { frame, slot }: UndecodedRequest): void {
+    const { respond, close } = this.#options;
+    const isServed = connection.client.listener !== null && frame.length < LARGE_FRAME_BYTES;
+    const request = isServed ? attempt(() => readFrame(frame)) : null;
+    const isValid = request !== null && !(request instanceof MalformedError);
+    const response = isValid ? responseWithoutMetadata(request) : null;
+    if (response === null) close(connection, "this controller is not formatted");
+    else respond(connection, slot, response);
+  }
+}
+
+/** A request begins with its API key as an int16. */
+function isEnvelope(frame: Uint8Array): boolean {
+  return frame[0] === 0 && frame[1] === APIS.envelope.key;
+}

@@ -1,0 +1,82 @@
+/** The form of an entry of `read-table.ts`: one read of the metadata, with its input, its permission and its handler. */
+
+import type * as v from "valibot";
+import type { Steps } from "../../../base/steps.ts";
+import type { InputOf } from "../../../limits/call-input.ts";
+import type { AuthorizedAction } from "../../../state/acls/authorizer.ts";
+import type {
+  BrokerSessions,
+  ReadonlyBrokerSessions,
+} from "../../../state/brokers/broker-sessions.ts";
+import type { FailureDetector } from "../../../state/brokers/failure-detector.ts";
+import type { MetadataView } from "../../../state/model/metadata-view.ts";
+import type { ClusterCounts } from "../../../state/table/cluster-counts.ts";
+import type { QuorumDescription } from "../../call-data/read-result.ts";
+import type { AllowedNames } from "../authorization/allowed-names.ts";
+import { onTopic } from "../authorization/authorization.ts";
+import type { Caller } from "../authorization/caller.ts";
+import type { PlanCache } from "./plan-cache.ts";
+import type { TopicVisibility } from "./visible-topics.ts";
+
+export interface ReadContext {
+  readonly clusterId: string;
+  readonly leaderId: number;
+  /** The finalized kraft.version, which the log holds as a control record. */
+  readonly kraftVersion: number;
+  readonly authorizerEnabled: boolean;
+  readonly nowMs: number;
+  /** The time of the quorum, by which tokens expire. */
+  readonly timeMs: number;
+  /** Lists omit the items that the caller may not see. */
+  readonly caller: Caller;
+  readonly allowedNames: AllowedNames;
+  readonly plans: PlanCache;
+  /** Undefined unless this controller is active. */
+  readonly sessions:
+    | (ReadonlyBrokerSessions &
+        Pick<BrokerSessions, "isOverdue" | "isStuck" | "maxHeartbeatAgeMs" | "metadataOffset">)
+    | undefined;
+  readonly detector?: Pick<FailureDetector, "canCheck"> | undefined;
+  /** The brokers with metadata from a lost history; none unless this controller is active. */
+  aheadIds(): number[];
+  quorum(): QuorumDescription;
+  /** The counts at the offset of the read; null when they have to be counted. */
+  counts(): ClusterCounts | null;
+}
+
+/** Null if no permission is required, for example because the result omits what the caller may not see. */
+export type RequiredAction<Input> = (input: Input, caller: Caller) => AuthorizedAction | null;
+
+export interface ReadEntry<Fields extends v.ObjectEntries, Result, Context = ReadContext> {
+  /** The fields of the read besides `what`. */
+  readonly input: Fields;
+  readonly permission: RequiredAction<InputOf<Fields>>;
+  /** The topic whose existence the result reveals. The caller must be allowed to describe it, too. */
+  revealedTopic?(read: InputOf<Fields>): string | null;
+  /** For frequent reads, which then share calls. The result must have no bytes or big integers: its JSON measures its size. */
+  readonly isBatched?: true;
+  /** Only if the result depends on nothing but the committed state and the permissions of the caller. */
+  readonly isCached?: true;
+  /** Returns the result without `what`, or its steps. Throws an InvalidPositionError for an invalid position of a page. */
+  run(view: MetadataView, read: InputOf<Fields>, context: Context): Result;
+}
+
+/** Declares a read. The types of its input and of its result follow from `input` and `run`. */
+export function metadataRead<
+  Fields extends v.ObjectEntries,
+  Result extends object,
+  Context = ReadContext,
+>(entry: ReadEntry<Fields, Result, Context>): ReadEntry<Fields, Result, Context> {
+  return entry;
+}
+
+/** Does not log denials: the caller has not requested these topics. */
+export function* topicVisibility(
+  { caller, allowedNames }: ReadContext,
+  operation: number,
+): Steps<TopicVisibility> {
+  return {
+    ranges: yield* allowedNames.of(caller, operation),
+    isVisible: (topicName) => caller.authorize(onTopic(operation, topicName), { quiet: true }),
+  };
+}

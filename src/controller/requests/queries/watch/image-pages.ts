@@ -1,0 +1,67 @@
+/** The pages of images as JSON. Readers that start together get the image at the same offset, and so share its pages. */
+
+import { BoundedCache } from "../../../../base/bounded-cache.ts";
+import { mapSteps, type Steps } from "../../../../base/steps.ts";
+import type { WatchFilter } from "../../../call-data/watch.ts";
+import type { Past } from "../history/past.ts";
+import { itemJson } from "../item-json.ts";
+import { imagePage, isCommonPage } from "../read-image.ts";
+
+/** About 200 KB of partitions. */
+const ITEMS_PER_PAGE = 500;
+/** Readers that start together stay within a few pages of each other. */
+const CACHED_CHARACTERS = 4 * 1024 * 1024;
+/** About the memory of an empty page. */
+const PAGE_OVERHEAD = 256;
+/** For how long, and for how many further records, new readers get the offset of an earlier image. */
+const SHARED_MS = 5000;
+const SHARED_RECORDS = 500;
+
+export interface ImagePage {
+  /** The JSON of each item. */
+  readonly items: readonly string[];
+  /** The position of the next page; null for the last one. */
+  readonly next: string | null;
+}
+
+export class ImagePages {
+  /** A committed state never changes, and no page depends on its reader. */
+  readonly #pages = new BoundedCache<string, ImagePage>(CACHED_CHARACTERS, 1);
+  #shared: { readonly offset: number; readonly untilMs: number } | null = null;
+
+  /** The offset for a new image: that of a recent large one if the log still has the changes since, or else the newest. */
+  offsetFor(past: Past, nowMs: number): number {
+    const shared = this.#shared;
+    if (shared === null || nowMs >= shared.untilMs) return past.offset;
+    const { oldestOffset, logStartOffset } = past.retained();
+    const lowestOffset = Math.max(oldestOffset, logStartOffset - 1, past.offset - SHARED_RECORDS);
+    return shared.offset < lowestOffset ? past.offset : Math.min(shared.offset, past.offset);
+  }
+
+  /** Notes that a reader has begun an image which takes several reads. */
+  share(offset: number, nowMs: number): void {
+    if (this.#shared?.offset !== offset || nowMs >= this.#shared.untilMs)
+      this.#shared = { offset, untilMs: nowMs + SHARED_MS };
+  }
+
+  /** Throws an UnreadableOffsetError if the state is not retained, and an InvalidPositionError. */
+  *page(
+    past: Past,
+    offset: number,
+    filter: WatchFilter,
+    after: string,
+    maxItems = ITEMS_PER_PAGE,
+  ): Steps<ImagePage> {
+    const limit = Math.min(maxItems, ITEMS_PER_PAGE);
+    const key = JSON.stringify([offset, after, limit, isCommonPage(filter, after) ? null : filter]);
+    const cached = this.#pages.get(key);
+    if (cached !== undefined) return cached;
+    past.requireState(offset);
+    const page = yield* imagePage(past.view(offset), { after, limit }, filter);
+    // The state may have been pruned between the steps.
+    past.requireState(offset);
+    const items = yield* mapSteps(page.items, (item) => JSON.stringify(itemJson(item)));
+    const size = items.reduce((sum, item) => sum + item.length, PAGE_OVERHEAD + key.length);
+    return this.#pages.set(key, { items, next: page.next }, size);
+  }
+}

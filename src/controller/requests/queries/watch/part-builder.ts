@@ -1,0 +1,205 @@
+/** Collects the events of one read of a watch from the shared pages of the image and of the changes. */
+
+import { encodeUtf8 } from "../../../../base/byte-writer.ts";
+import type { Steps } from "../../../../base/steps.ts";
+import { type WorkBudget, WorkCost } from "../../../../base/work-budget.ts";
+import { MAX_PAGE_SIZE } from "../../../../state/model/text-size.ts";
+import { eventId } from "../../../call-data/event-id.ts";
+import { EVENT_SEPARATOR, type WatchFilter, type WatchPart } from "../../../call-data/watch.ts";
+import { type Past, UnreadableOffsetError } from "../history/past.ts";
+import { InvalidPositionError } from "../page-position.ts";
+import { FIRST_PAGE } from "../read-image.ts";
+import type { ChangePage, ChangePages } from "./change-pages.ts";
+import type { ImagePages } from "./image-pages.ts";
+import { AFTER_COMMIT, behindText, canCommit, type WatchPosition } from "./watch-position.ts";
+import { eventFor } from "./watched-change.ts";
+
+/** The size of the pages after which `advance` returns. They are then still cached when the next watcher needs them. */
+const MAX_EXAMINED_SIZE = MAX_PAGE_SIZE / 2;
+/** A step is the work of applying a filter to this many changes. */
+const CHANGES_PER_STEP = 64;
+
+/** What all watchers of a controller share. */
+export interface WatchSources {
+  readonly clusterId: string;
+  readonly images: ImagePages;
+  readonly changes: ChangePages;
+  readonly budget: WorkBudget;
+}
+
+/** The committed metadata when a step of a watch begins. */
+export interface Committed {
+  readonly past: Past;
+  readonly epoch: number;
+  readonly nowMs: number;
+}
+
+export class PartBuilder {
+  readonly #sources: WatchSources;
+  readonly #filter: WatchFilter;
+  readonly #events: string[] = [];
+  #freeCharacters: number;
+  #position: WatchPosition;
+  #needsImage: boolean;
+  /** The `endOffset` of the watcher's last COMMIT; null if it has events after that. */
+  #committedEndOffset: number | null;
+  /** What the events are about. The watcher of a broker can learn of other brokers a little later. */
+  news: "none" | "other-brokers" | "own" = "none";
+  /** Whether the last `advance` has passed a change of an access token or an ACL. */
+  hasPassedRights = false;
+
+  /** Without a position, the part begins an image. It can exceed `maxCharacters` by one item. */
+  constructor(
+    sources: WatchSources,
+    filter: WatchFilter,
+    position: WatchPosition | null,
+    maxCharacters: number,
+  ) {
+    this.#sources = sources;
+    this.#filter = filter;
+    this.#freeCharacters = maxCharacters;
+    this.#needsImage = position === null;
+    this.#position = position ?? { endOffset: 0, timestampMs: null, ...AFTER_COMMIT };
+    this.#committedEndOffset = canCommit(this.#position) ? this.#position.endOffset : null;
+  }
+
+  get position(): WatchPosition {
+    return this.#position;
+  }
+
+  get isFull(): boolean {
+    return this.#freeCharacters <= 0;
+  }
+
+  /** Whether `past` has something that this part lacks. */
+  isBehind(past: Past): boolean {
+    const { endOffset, imagePage } = this.#position;
+    return endOffset <= (imagePage === null ? past.offset : past.offset + 1);
+  }
+
+  /** Adds events, with limited work. Continues with an image if the position is no longer retained. */
+  *advance(committed: Committed): Steps<void> {
+    this.hasPassedRights = false;
+    if (!this.#needsImage && (yield* this.#addPages(committed.past))) return;
+    this.#beginImage(committed);
+    // If this fails too, the next read begins another image.
+    yield* this.#addPages(committed.past);
+    const { imagePage, endOffset } = this.#position;
+    if (imagePage !== null) this.#sources.images.share(endOffset - 1, committed.nowMs);
+  }
+
+  finish(past: Past): WatchPart {
+    // Batches without a selected change only advance the offset, for which one COMMIT suffices.
+    if (this.#committedEndOffset !== this.#position.endOffset) this.#commit();
+    const events = encodeUtf8(this.#events.join(EVENT_SEPARATOR));
+    this.#sources.budget.spend(WorkCost.STEP + (WorkCost.LOG_KILOBYTE * events.length) / 1024);
+    const position = this.#position;
+    const isCurrent = canCommit(position) && !this.isBehind(past);
+    return { events, position: isCurrent ? eventId(position) : behindText(position) };
+  }
+
+  #beginImage({ past, epoch, nowMs }: Committed): void {
+    const { images, clusterId } = this.#sources;
+    const offset = images.offsetFor(past, nowMs);
+    this.#needsImage = false;
+    this.#position = {
+      ...AFTER_COMMIT,
+      endOffset: offset + 1,
+      timestampMs: past.timestampMsAt(offset),
+      imagePage: FIRST_PAGE,
+      minCommitEndOffset: past.offset + 1,
+    };
+    const position = behindText(this.#position);
+    this.#add(JSON.stringify({ type: "IMAGE", cluster_id: clusterId, offset, epoch, position }));
+  }
+
+  /** Returns false if the position cannot be read. */
+  *#addPages(past: Past): Steps<boolean> {
+    const { changes, budget } = this.#sources;
+    let examinedSize = 0;
+    try {
+      while (this.isBehind(past) && !this.isFull && examinedSize < MAX_EXAMINED_SIZE) {
+        const { imagePage, endOffset, batchIndex } = this.#position;
+        if (imagePage !== null) yield* this.#addItems(past, imagePage);
+        else {
+          const page = yield* changes.page(past, endOffset, batchIndex);
+          this.#addChanges(page);
+          examinedSize += page.size;
+        }
+        if (this.#committedEndOffset === null) this.#commit();
+        if (budget.isSpent) yield;
+      }
+      return true;
+    } catch (error) {
+      if (error instanceof UnreadableOffsetError || error instanceof InvalidPositionError)
+        return false;
+      throw error;
+    }
+  }
+
+  *#addItems(past: Past, after: string): Steps<void> {
+    const position = this.#position;
+    const { images } = this.#sources;
+    const { items, next } = yield* images.page(past, position.endOffset - 1, this.#filter, after);
+    if (this.#pass(items, (item) => this.#add(item)))
+      this.#position = { ...position, imagePage: next, passed: 0 };
+  }
+
+  #addChanges(page: ChangePage): void {
+    const position = this.#position;
+    const { brokerId, topics } = this.#filter;
+    const comparisons = page.changes.length * (1 + (topics?.length ?? 0) / 8);
+    this.#sources.budget.spend(WorkCost.READ_BUFFERED_ROW + comparisons / CHANGES_PER_STEP);
+    this.hasPassedRights ||= page.changesRights;
+    const isPassed = this.#pass(page.changes, (change) => {
+      const event = eventFor(this.#filter, change);
+      if (event === null) return;
+      const { item } = change;
+      const isOfOther =
+        brokerId !== null && item.kind === "broker" && item.broker.brokerId !== brokerId;
+      this.#add(event, isOfOther ? "other-brokers" : "own");
+    });
+    if (!isPassed) return;
+    this.#position =
+      page.nextIndex !== null
+        ? { ...position, batchIndex: page.nextIndex, passed: 0 }
+        : {
+            ...position,
+            endOffset: page.endOffset,
+            timestampMs: page.timestampMs,
+            batchIndex: 0,
+            passed: 0,
+            isInTransaction: page.isInTransaction ?? position.isInTransaction,
+          };
+  }
+
+  /** Visits the remaining entries of the current page. Returns false if the part is full before the last one. */
+  #pass<T>(entries: readonly T[], visit: (entry: T) => void): boolean {
+    let { passed } = this.#position;
+    if (passed > entries.length) throw new InvalidPositionError();
+    for (; passed < entries.length; passed += 1) {
+      if (this.isFull) {
+        this.#position = { ...this.#position, passed };
+        return false;
+      }
+      visit(entries[passed] as T);
+    }
+    return true;
+  }
+
+  #add(event: string, news: "other-brokers" | "own" = "own"): void {
+    this.#events.push(event);
+    this.#freeCharacters -= event.length;
+    this.#committedEndOffset = null;
+    if (this.news !== "own") this.news = news;
+  }
+
+  #commit(): void {
+    if (!canCommit(this.#position)) return;
+    const { endOffset } = this.#position;
+    const event = `{"type":"COMMIT","offset":${endOffset - 1},"position":"${eventId(this.#position)}"}`;
+    this.#events.push(event);
+    this.#freeCharacters -= event.length;
+    this.#committedEndOffset = endOffset;
+  }
+}
