@@ -20,10 +20,10 @@ import {
 import { placementOf } from "../bindings/placement.ts";
 import { learnVoters, type WithView } from "../bindings/voter-view.ts";
 import type { ControllerFactories, RunningController } from "./controller-wiring.ts";
-import { controllerLog } from "./log.ts";
 import { listAsAdded } from "./parking/added-controllers.ts";
 import { ParkedObject } from "./parking/parked-object.ts";
 import { limitCaches } from "./platform/isolate-memory.ts";
+import { controllerLog } from "./platform/log.ts";
 import { startController } from "./start-controller.ts";
 
 type RequestOf<K> = Extract<LifecycleRequest, { kind: K }>;

@@ -7,8 +7,8 @@ import { localStorageOf } from "../bindings/host.ts";
 import { hostFaultsOf } from "../bindings/host-faults.ts";
 import { type RunningController, type StartOptions, wireController } from "./controller-wiring.ts";
 import { quarantinedDamage } from "./faults/log-quarantine.ts";
-import { controllerLog, errorText, logLine } from "./log.ts";
 import { writeProbe } from "./platform/durable-sql.ts";
+import { controllerLog, errorText, logLine } from "./platform/log.ts";
 
 /**
  * A restart begins with a write. If the disk accepts none, every call to the controller fails with the error of the disk.

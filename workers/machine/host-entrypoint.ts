@@ -9,7 +9,7 @@ import type { Env } from "../bindings/env.ts";
 import { machineOf } from "../bindings/host.ts";
 import { hostFaultsOf } from "../bindings/host-faults.ts";
 import { CLOCK_PATH, clockSetBackMs } from "../bindings/system-clock.ts";
-import { errorText } from "../controller/log.ts";
+import { errorText } from "../controller/platform/log.ts";
 import { RESIGN_PATH, STATUS_PATH } from "./host-paths.ts";
 
 /** Far more than the three round trips of a handover. Without a majority there is no successor to wait for. */

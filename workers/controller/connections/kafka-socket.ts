@@ -9,7 +9,7 @@ import type { VerifiedCredentials } from "../../../src/controller/call-data/requ
 import type { ConnectionSource } from "../../../src/controller/requests/kafka/kafka-connection.ts";
 import type { ListenerReport } from "../../../src/state/brokers/listener-history.ts";
 import { type ConnectionHeader, readStreamHeader } from "../../bindings/stream-header.ts";
-import { errorText } from "../log.ts";
+import { errorText } from "../platform/log.ts";
 import type { Connection } from "./connections.ts";
 import { type HibernatableSockets, type SocketListener, WAKE } from "./hibernation.ts";
 import { firstBuffer, nextBuffer } from "./read-buffer.ts";

@@ -9,8 +9,8 @@ import { sqlStores } from "../../../src/controller/storage/node-stores.ts";
 import { controllerProperties, type Env } from "../../bindings/env.ts";
 import { isCloudflare } from "../../bindings/host.ts";
 import type { WithView } from "../../bindings/voter-view.ts";
-import { controllerLog } from "../log.ts";
 import { durableSql } from "../platform/durable-sql.ts";
+import { controllerLog } from "../platform/log.ts";
 import { findAddedControllers } from "./added-controllers.ts";
 
 const KEY = "parked";

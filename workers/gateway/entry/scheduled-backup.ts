@@ -3,7 +3,7 @@
 import { clusterEnv, registryOf } from "../../bindings/cluster-env.ts";
 import { clusterField, type Env } from "../../bindings/env.ts";
 import { realTimers as timers } from "../../bindings/timers.ts";
-import { logLine } from "../../controller/log.ts";
+import { logLine } from "../../controller/platform/log.ts";
 import { accessOf } from "../auth/access.ts";
 import { type Backup, openBackup } from "../backup/open-backup.ts";
 import {

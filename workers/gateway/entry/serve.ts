@@ -5,7 +5,7 @@ import { DEFAULT_CLUSTER } from "../../bindings/cluster-record.ts";
 import { clusterKeyOf, type Env } from "../../bindings/env.ts";
 import { hostOf, isCloudflare } from "../../bindings/host.ts";
 import { CLOCK_PATH, clockSetBackMs } from "../../bindings/system-clock.ts";
-import { withTime } from "../../controller/log.ts";
+import { withTime } from "../../controller/platform/log.ts";
 import { createApp, type Gateway } from "../app.ts";
 import { accessOf } from "../auth/access.ts";
 import { directoryOf } from "../directory/durable-object-directory.ts";

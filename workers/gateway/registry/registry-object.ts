@@ -16,8 +16,8 @@ import type {
 import { localController } from "../../bindings/controller-stub.ts";
 import type { Env } from "../../bindings/env.ts";
 import { realTimers, withDeadline } from "../../bindings/timers.ts";
-import { errorText, logLine } from "../../controller/log.ts";
 import { listOf } from "../../controller/parking/added-controllers.ts";
+import { errorText, logLine } from "../../controller/platform/log.ts";
 import { decideChange } from "./decide-change.ts";
 
 const RETRY_MS = 10_000;

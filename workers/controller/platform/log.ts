@@ -1,8 +1,8 @@
 // The log of the Worker: one JSON object per line, whose fields the platform's log tools can query.
 
-import { logJson } from "../../src/base/log-json.ts";
-import type { LogFields } from "../../src/controller/engine/reporting/event-lines.ts";
-import { clusterField, type Env } from "../bindings/env.ts";
+import { logJson } from "../../../src/base/log-json.ts";
+import type { LogFields } from "../../../src/controller/engine/reporting/event-lines.ts";
+import { clusterField, type Env } from "../../bindings/env.ts";
 
 export type Log = (event: string, fields?: LogFields) => void;
 
